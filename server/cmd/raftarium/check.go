@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/check/linear"
 	"github.com/raftarium/raftarium/raft/check/told"
@@ -26,16 +28,14 @@ func checkCommand() *cobra.Command {
 		Use:   "check FILE",
 		Short: "Check whether a recording violates a safety property of Raft",
 		Long: paragraphs("Check whether a binary or ndjson recording violates a safety property "+
-			"of Raft. The exit status is 0 if all properties hold and 3 if one is violated. It "+
-			"is 4 if that cannot be decided, because part of the run is missing or the file has "+
-			"trailing data. With --linear, the command also checks whether the clients' "+
-			"operations are linearizable.",
+			"of Raft. The exit status is 3 if a property is violated, and 0 if all were checked "+
+			"throughout and hold. Otherwise it is 4, undecided: for example, the recording "+
+			"starts in the middle of the run, events are missing, or the file is cut off. With "+
+			"--linear, the command also checks whether the clients' operations are linearizable.",
 			"A property that could not be checked is listed as 'not observable', and one that "+
-				"was checked only in part as 'partly checked', each with the reason. Limitations "+
-				"that apply to every recording of real servers do not affect the exit status.",
-			"A recording of a running cluster starts in the middle of the run. If it has no "+
-				"violation, the command prints a summary of what it could check, and exits with "+
-				"status 4."),
+				"was checked only in part as 'partly checked', each with the reason. Limits "+
+				"that every recording of the same kind has, such as one of real servers or of "+
+				"a ledger, are printed too, but do not affect the exit status."),
 		Example: `  raftarium check run.raftrace
   raftarium check run.ndjson || echo "status $?"`,
 		Args: oneArg("a recording"),
@@ -77,12 +77,12 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 			text, _ := world.Sentence(&ev, nil)
 			fmt.Fprintf(out, "Event %d: %s.\n", f.events, trace.PlainText(text))
 		}
+		f.gaps = f.gaps || (linearly && c.Limits()&check.Gaps != 0)
 		if linearly && !f.gaps { // a write that is missing would make a correct read look wrong
 			h.Observe(&ev)
 		}
 	}
 	f.properties(out, c)
-	f.midRun = c.Limits()&check.MidRun != 0
 	lab := c.Limits()&check.MessagesOnly != 0
 	if linearly && lab {
 		f.vague = true
@@ -92,18 +92,14 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 	} else if linearly {
 		f.clients(out, h, f.midRun || !src.Header.Fresh())
 	}
-	if lab {
-		fmt.Fprintln(out, "This is a run of 'raftarium lab'. It was checked while it ran, and "+
-			"only the violations that were recorded then are reported.")
-	}
-	if f.midRun {
-		fmt.Fprintln(out, "The recording begins in the middle of the run. What happened earlier "+
-			"was not checked.")
-	}
+	f.printScope(out, &src.Header, lab)
 	fmt.Fprintf(out, "%d events in %s\n", f.events, path)
 	verdict := f.verdict(out)
-	if f.midRun && len(f.broken) == 0 && f.whole && f.behind == 0 {
-		f.summarise(out)
+	switch {
+	case verdict == nil:
+		f.summarise(out, false)
+	case f.midRun && len(f.broken) == 0 && f.whole && f.behind == 0:
+		f.summarise(out, true)
 		verdict = reported{verdict}
 	}
 	if asJSON {
@@ -128,35 +124,80 @@ type findings struct {
 	end    int   // of the recording, in bytes; behind it stand so many more
 	behind int
 
+	first, last raft.Time // of the events
+	// shortfall is why a property was checked less than in a complete recording of the same kind.
+	shortfall string
+	// earlier holds the violations that the cluster's hub had found before the recording began.
+	earlier      []trace.Violation
+	seenKeyFrame bool
+
 	checked []checkedProperty
+	limits  []string // of every recording of this kind
 }
 
 // take takes an event and what it shows to be broken. What was found as the run went on counts too:
 // more was known then.
 func (f *findings) take(ev *trace.Event, found []trace.Violation) {
+	if f.events == 0 {
+		f.first = ev.At
+	}
 	f.events++
+	f.last = max(f.last, ev.At)
+
 	switch b := ev.Body.(type) {
 	case trace.Missed:
 		f.missed, f.gaps = f.missed+b.Count, true
 	case trace.Violation:
 		b.Text = f.names.Relabel(b.Text)
 		found = append(found, b)
+	case trace.KeyFrame:
+		found = append(found, f.foundByHub(b.State)...)
 	}
 	for _, v := range found {
-		if !slices.ContainsFunc(f.broken, func(o trace.Violation) bool {
-			return o.Check == v.Check && o.Text == v.Text
-		}) {
+		if !hasViolation(f.broken, v) {
 			f.broken = append(f.broken, v)
 		}
 	}
 }
 
+// foundByHub returns the violations in a key frame that the first key frame did not have. Their own
+// events are missing if the hub found them during a gap in the recording.
+func (f *findings) foundByHub(state *trace.State) (found []trace.Violation) {
+	if state == nil {
+		return nil
+	}
+	for _, v := range state.Broken {
+		v.Text = f.names.Relabel(v.Text)
+		if !hasViolation(f.earlier, v) {
+			found = append(found, v)
+		}
+	}
+
+	if !f.seenKeyFrame {
+		f.seenKeyFrame = true
+		f.earlier = slices.DeleteFunc(found, func(v trace.Violation) bool {
+			return hasViolation(f.broken, v)
+		})
+		return nil
+	}
+	return found
+}
+
+func hasViolation(list []trace.Violation, v trace.Violation) bool {
+	return slices.ContainsFunc(list, func(o trace.Violation) bool {
+		return o.Check == v.Check && o.Text == v.Text
+	})
+}
+
+// usualLimits are those that depend on the kind of servers, and not on how complete a recording is.
+const usualLimits = check.Reported | check.RealServers | check.ComparesChecksums | check.Adapted |
+	check.LateConfigs | check.MessagesOnly | check.NoChecksums | check.RestartedEmpty
+
 // properties prints the status of each property, and the reason if it was not fully checked.
 func (f *findings) properties(out io.Writer, c *check.Checker) {
 	limits := c.Limits()
 	f.fog = limits&(check.ServerUnknown|check.Polled) != 0
-	// No recording of this kind of server could do better than these limits allow.
-	usual := limits & (check.Reported | check.RealServers | check.Adapted | check.MessagesOnly)
+	f.midRun, f.gaps = limits&check.MidRun != 0, f.gaps || limits&check.Gaps != 0
 	for _, r := range c.Report() {
 		k := slices.IndexFunc(f.broken, func(v trace.Violation) bool { return v.Check == r.Name })
 		if k >= 0 { // the violation may have been recorded, and its events left out
@@ -167,8 +208,14 @@ func (f *findings) properties(out io.Writer, c *check.Checker) {
 		if r.Why != "" {
 			fmt.Fprintf(out, "%-18s %s\n", "", r.Why)
 		}
-		best, _ := usual.Status(r.Name)
-		f.fog = f.fog || r.Status == check.NotObservable && best != check.NotObservable
+
+		_, usualWhy := (limits & usualLimits).Status(r.Name)
+		if usualWhy != "" {
+			f.limits = append(f.limits, r.Name+": "+usualWhy)
+		}
+		if f.shortfall == "" && r.Why != usualWhy {
+			f.shortfall = r.Name + ": " + r.Why
+		}
 	}
 }
 
@@ -176,31 +223,33 @@ func (f *findings) properties(out io.Writer, c *check.Checker) {
 // others may have written before.
 func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
 	r := linear.Judge(h.Operations(), anything)
-	status := check.Holds
+	status, why := check.Holds, ""
 	switch {
 	case r.Verdict == linear.Broken:
 		status = check.Broken
 		f.broken = append(f.broken, trace.Violation{Check: "linearizable", Text: r.Text})
-	case r.Verdict == linear.Unknown || h.Dropped() || r.Operations == 0:
-		status, f.vague = check.NotObservable, true
+	case r.Verdict == linear.Unknown:
+		status, why = check.NotObservable, r.Text
+	case r.Operations == 0:
+		status = check.NotObservable
+		why = "Not checked: the recording has no answers that clients received."
+	case h.Dropped():
+		status = check.NotObservable
+		why = fmt.Sprintf("Not checked: the recording has more than %d operations.", mostOperations)
 	case f.gaps:
-		status, f.vague = check.Partial, true
+		status, why = check.Partial, "Checked only up to the first missing event."
 	}
-	f.note("linearizable", status, "8", "")
+	f.vague = why != ""
+	f.note("linearizable", status, "8", why)
+
 	operations := "client operations"
 	if r.Operations > 0 {
 		operations = humanize.Count(r.Operations, "client operation")
 	}
 	fmt.Fprintf(out, "%-18s %-14s section %-12s One order of all %s explains every answer.\n",
 		"linearizable", status, "8", operations)
-	switch {
-	case r.Verdict == linear.Unknown:
-		fmt.Fprintf(out, "  %s\n", r.Text)
-	case r.Operations == 0:
-		fmt.Fprintf(out, "%-18s Not checked: the recording has no answers that clients received.\n",
-			"")
-	case status == check.Partial:
-		fmt.Fprintf(out, "%-18s Checked only up to the first missing event.\n", "")
+	if why != "" {
+		fmt.Fprintf(out, "%-18s %s\n", "", why)
 	}
 }
 
@@ -233,6 +282,12 @@ func (f *findings) verdict(out io.Writer) error {
 	case f.midRun:
 		return undecided("%s begins in the middle of the run; the part that is there violates "+
 			"nothing that could be checked", f.path)
+	case f.gaps:
+		return undecided("%s lacks some events of the run; the others violate nothing that "+
+			"could be checked", f.path)
+	case f.shortfall != "":
+		return undecided("%s violates nothing, but was not checked throughout; %s", f.path,
+			strings.TrimSuffix(f.shortfall, "."))
 	case f.vague:
 		return undecided("%s does not have enough data about clients to decide", f.path)
 	}
