@@ -213,15 +213,18 @@ func (c *cluster) hasLedger(id int, prefix string) {
 }
 
 func TestRecordingsOpenWhole(t *testing.T) {
+	const violation, undecided = 3, 4 // exit statuses of 'raftarium check'
 	for _, r := range releases {
-		t.Run(r.version, func(t *testing.T) { readRecording(t, filepath.Join(r.unpack(t), "run"), 0) })
+		status := 0
+		if r == v011 { // its recording lacks the events of S1 up to a restart
+			status = undecided
+		}
+		t.Run(r.version, func(t *testing.T) { readRecording(t, filepath.Join(r.unpack(t), "run"), status) })
 	}
-	const violation = 3 // the exit status of 'raftarium check'
 	t.Run("0.3 lab", func(t *testing.T) {
 		readRecording(t, filepath.Join(v03.unpack(t), "lab"), violation)
 	})
-	const undecided = 4 // polling shows too little to check most properties
-	t.Run("0.5 attach", func(t *testing.T) {
+	t.Run("0.5 attach", func(t *testing.T) { // polling shows too little to check most properties
 		readRecording(t, filepath.Join(v05.unpack(t), "attach"), undecided)
 	})
 	t.Run("0.6 descriptions", func(t *testing.T) {
