@@ -14,7 +14,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
-	"go.yaml.in/yaml/v2"
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
@@ -131,13 +130,9 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
 	}
-	if err := checkSpaces(path, text); err != nil {
+	file, err := parseSettings(path, text)
+	if err != nil {
 		return err
-	}
-	var file map[string]setting
-	if err := yaml.UnmarshalStrict(text, &file); err != nil {
-		return fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
-			path, err)
 	}
 
 	if cmd.Name() == "serve" && unset["peers"] != nil && file["peers"] == "" &&
