@@ -98,6 +98,9 @@ func (o *backupOptions) save(ctx context.Context, out io.Writer, path string) er
 		return fmt.Errorf("creating %s: %w", path, remote.Reason(err))
 	}
 	groups, err := o.fetch(ctx, f, path)
+	if err == nil {
+		err = o.checkOverwrite(path) // another command may have created the file meanwhile
+	}
 	if err != nil {
 		f.Discard()
 		return err
