@@ -192,7 +192,7 @@ func TestGuardsAndTTLsDoNotCountTowardsSizeLimits(t *testing.T) {
 	value := strings.Repeat("v", machine.MaxValue)
 	b := machine.Batch{Writes: []machine.Write{{Key: "a", Value: value}, {Key: "b", Value: value}},
 		Session: uuid.New(), Seq: 1}
-	excess := len(b.Encode()) - machine.MaxBatchBytes
+	excess := len("a") + len("b") + 2*len(value) - machine.MaxBatchBytes
 	b.TTL = machine.MaxTTL
 	for cut, want := range map[int]int{excess: 200, excess - 1: 413} {
 		b.Writes[1].Value = value[cut:]

@@ -179,6 +179,9 @@ func (g *group) newNode(ctx context.Context, st store.Store,
 		c.GroupName = g.name
 	}
 	if api.IsKV(g.machine) {
+		if c.Raft.MaxEntry >= machine.MaxBatchBytes {
+			c.Raft.MaxEntry += api.MaxBatchOverhead // the limit of a batch excludes its encoding
+		}
 		// A command may be prefixed with a machine.Guard and a TTL, which do not count towards its
 		// size limit.
 		c.Raft.MaxEntry += api.MaxPrefixBytes
