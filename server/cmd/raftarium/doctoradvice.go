@@ -11,6 +11,10 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
+// stopOthersFirst is advice that keeps empty servers from electing a member that lacks their
+// latest writes.
+const stopOthersFirst = "Before that start, stop all other servers that lack their volumes."
+
 // explainEmpty prints advice for a data directory without a store if found is store.ErrNoStore. It
 // returns found unchanged.
 func explainEmpty(out io.Writer, dir string, found error) error {
@@ -21,10 +25,11 @@ func explainEmpty(out io.Writer, dir string, found error) error {
 	chapter(out, "What it means", "No server has run here yet, or its data is gone, or its "+
 		"volume is not mounted.")
 	chapter(out, "What you can do", "If the server has run on no other directory, or doctor "+
-		"calls that one unused, mount the volume and start the server. Otherwise the volume is "+
-		"an older copy: %s. If the data is lost, start the server on the empty directory: it "+
-		"gets the data from the others. It waits until it can reach a leader or every member.",
-		mismatch.OlderCopyAdvice)
+		"calls that one unused, mount the volume and start the server. %s In other cases, the "+
+		"volume is an older copy: %s. If the data is lost, start the server on the empty "+
+		"directory: it gets the data from the others. It waits until it can reach a leader or "+
+		"every member.",
+		stopOthersFirst, mismatch.OlderCopyAdvice)
 	return found
 }
 
@@ -42,7 +47,7 @@ func explainUnused(out io.Writer, v *datadir.Report) {
 		"entries here. Like every new server it starts in doubt, until it has reached every "+
 		"member or has caught up with a leader.", v.Name())
 	chapter(out, "What you can do", "If its volume is not mounted, and it has run on no other "+
-		"directory meanwhile, mount the volume and start the server on it.")
+		"directory meanwhile, mount the volume and start the server on it. %s", stopOthersFirst)
 }
 
 // explainCopy prints advice for a data directory that was copied, moved or restored.
