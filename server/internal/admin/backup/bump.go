@@ -90,13 +90,17 @@ func (p *Part) bumpedIndex(now time.Time, atLeast uint64) (int64, error) {
 		return index, nil
 	}
 
-	// The elapsed time counts here too, so that the same command never gives an index twice.
-	base := last + (clock - saved)
-	if room := uint64(MaxBumpedIndex - 1 - base); atLeast > room {
+	if room := uint64(MaxBumpedIndex - 1 - last); atLeast > room {
 		return 0, fmt.Errorf("the group %s is at index %d, and can be advanced by at most %d",
 			p.Name, p.Last, room)
 	}
-	return max(index, base+int64(atLeast)), nil
+
+	// If it fits, the elapsed time counts here too, so that the same command gives a new index.
+	requested := last + int64(atLeast)
+	if elapsed := clock - saved; requested+elapsed < MaxBumpedIndex {
+		requested += elapsed
+	}
+	return max(index, requested), nil
 }
 
 // indexClock returns the index that belongs to a time. It is negative before indexEpoch.

@@ -54,7 +54,7 @@ func TestTheIndexOfARestoredGroup(t *testing.T) {
 		"a clock in the future":  {4, today, today.AddDate(400, 0, 0), 0, 0, "clock (2427-"},
 		"no indexes left":        {1e15 - 1000, hourAgo, today, 0, 0, "--bump-index 0"},
 		"an absurd index":        {math.MaxUint64, hourAgo, today, 1, 0, "--bump-index 0"},
-		"the largest bump":       {4, today, today, 1e15 - 5, 1e15 - 1, ""},
+		"the largest bump":       {4, hourAgo, today, 1e15 - 5, 1e15 - 1, ""},
 		"too large a bump":       {4, today, today, 1e15 - 4, 0, "at most 999999999999995"},
 		"an absurd bump":         {4, today, today, math.MaxUint64, 0, "at most 999999999999995"},
 	} {
