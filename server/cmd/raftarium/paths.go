@@ -31,25 +31,18 @@ func isPathFlag(f *pflag.Flag) bool {
 	return slices.Contains(pathFlagPlaceholders, placeholder)
 }
 
-// resolvePaths puts dir in front of the relative paths in the value of a flag, if it takes paths.
-// dir is empty or ends with a separator. The result is not cleaned, because removing ".." would
-// change the meaning of a path that leads through a symbolic link.
-func resolvePaths(f *pflag.Flag, dir, value string) string {
-	if !isPathFlag(f) {
+// resolvePath puts dir in front of the value of a flag, if that is a relative path. dir is empty or
+// ends with a separator. The result is not cleaned, because removing ".." would change the meaning
+// of a path that leads through a symbolic link.
+func resolvePath(f *pflag.Flag, dir, value string) string {
+	if !isPathFlag(f) || value == "" || value == "-" || value[0] == '~' {
 		return value
 	}
-	paths := []string{value}
-	if _, isList := f.Value.(pflag.SliceValue); isList {
-		paths = strings.Split(value, ",")
+	// On Windows, a path that starts with a separator is neither absolute nor relative to dir.
+	if filepath.IsAbs(value) || os.IsPathSeparator(value[0]) {
+		return value
 	}
-	for i, path := range paths {
-		// On Windows, a path that starts with a separator is neither absolute nor relative to dir.
-		if path != "" && path != "-" && path[0] != '~' && !filepath.IsAbs(path) &&
-			!os.IsPathSeparator(path[0]) {
-			paths[i] = dir + path
-		}
-	}
-	return strings.Join(paths, ",")
+	return dir + value
 }
 
 // expandPath expands ~ in a path. source names the flag or variable in messages.

@@ -81,7 +81,7 @@ func restoreCommand() *cobra.Command {
 	}
 
 	f := cmd.Flags()
-	f.StringSliceVar(&r.data, "data", nil, "empty or new `directories`, one for each new server, "+
+	f.StringArrayVar(&r.data, "data", nil, "empty or new `directories`, one for each new server, "+
 		"e.g. d1 d2 d3")
 	data := f.Lookup("data")
 	r.dataAt = &positionedFlag{Value: data.Value, SliceValue: data.Value.(pflag.SliceValue),

@@ -61,7 +61,8 @@ func startStalledRestore(t *testing.T, data string) (*exec.Cmd, []string) {
 func TestNothingAcceptsAKilledRestoreUntilItIsRepeated(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
-	data := t.TempDir()
+	data, secret := t.TempDir(), filepath.Join(t.TempDir(), "secret")
+	write(t, secret, []byte("known to all members"))
 	cmd, dirs := startStalledRestore(t, data)
 	says(t, exit.Failed, cmd.Args[1:], "in use by another restore")
 	_, _ = cmd.Process.Kill(), cmd.Wait()
@@ -76,6 +77,8 @@ func TestNothingAcceptsAKilledRestoreUntilItIsRepeated(t *testing.T) {
 		}
 
 		for _, kind := range []string{store.KindFile, store.KindMemory} {
+			says(t, exit.Failed, []string{"serve", "--id", "1", "--peers", "1=" + address, "--cluster",
+				uuid.NewString(), "--secret-file", secret, "--store", kind, "--data", dir}, advice)
 			says(t, exit.Failed, []string{"run", "--listen", "127.0.0.1:0", "--store", kind,
 				"--data", data}, advice)
 
@@ -123,5 +126,20 @@ func TestARestoreThatIsCutOffLeavesNothing(t *testing.T) {
 		if left, _ := os.ReadDir(data); !strings.Contains(fmt.Sprint(err), "exit status 1") || len(left) > 0 {
 			t.Errorf("%v: it ends with %v, and leaves %v", cause, err, left)
 		}
+	}
+}
+
+func TestACommaIsPartOfADirectoryName(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(t.TempDir(), `my,"dir`)
+	says(t, 0, []string{"restore", sampleBackup, "--data", dir}, dir+" is the data directory of S1")
+
+	for data, want := range map[string]string{"a,b": "a,b is the", `["a,b", c]`: "c are the data directories of S1 to S2"} {
+		settings := filepath.Join(t.TempDir(), "with,comma", "raftarium.yaml")
+		if err := os.Mkdir(filepath.Dir(settings), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		write(t, settings, []byte("relative-to: file\ndata: "+data))
+		says(t, 0, []string{"restore", sampleBackup, "--config", settings}, "with,comma/"+want)
 	}
 }

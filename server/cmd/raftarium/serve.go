@@ -25,6 +25,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -168,6 +169,9 @@ func (o *serveOptions) run(out io.Writer) error {
 	case <-configured:
 	}
 	if err != nil {
+		return err
+	}
+	if err := unfinished.Check(store.ReadOnly(), o.data); o.data != "" && err != nil {
 		return err
 	}
 	if o.store == "file" {

@@ -101,14 +101,28 @@ func setFlag(cmd *cobra.Command, name, from, value string) error {
 	return err
 }
 
-// setting is a value in the settings file. A YAML list is stored joined with commas.
+// setting is a value in the settings file. A YAML list is stored joined with itemSeparator.
 type setting string
+
+const itemSeparator = "\x00"
+
+// String returns the setting as it is written on the command line, with commas between its items.
+func (s setting) String() string { return strings.ReplaceAll(string(s), itemSeparator, ",") }
+
+// valuesFor returns the values with which the setting sets a flag. A flag whose values may contain
+// commas is set once for each item.
+func (s setting) valuesFor(f *pflag.Flag) []string {
+	if f.Value.Type() == "stringArray" {
+		return strings.Split(string(s), itemSeparator)
+	}
+	return []string{s.String()}
+}
 
 // UnmarshalYAML implements yaml.Unmarshaler.
 func (s *setting) UnmarshalYAML(read func(any) error) error {
 	var list []string
 	if read(&list) == nil {
-		*s = setting(strings.Join(list, ","))
+		*s = setting(strings.Join(list, itemSeparator))
 		return nil
 	}
 	return read((*string)(s))
@@ -166,10 +180,12 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 			}
 			errs = append(errs, fmt.Errorf("%s: there is no setting %q%s", path, name, hint))
 		case unset[name] != nil:
-			value := resolvePaths(unset[name], dir, string(file[name]))
-			errs = append(errs, setFlag(cmd, name, path+": "+name, value))
+			for _, value := range file[name].valuesFor(unset[name]) {
+				value = resolvePath(unset[name], dir, value)
+				errs = append(errs, setFlag(cmd, name, path+": "+name, value))
+			}
 		case name == "endpoints":
-			offerEndpoints(cmd, path+": "+name, string(file[name]))
+			offerEndpoints(cmd, path+": "+name, file[name].String())
 		}
 	}
 	return errors.Join(errs...)
