@@ -248,8 +248,9 @@ func TestADirectoryThatAServerHasUsedIsNotUnfinished(t *testing.T) {
 			disk.SetBytes(name, nil) // the first directory has moved to its machine
 		}
 	}
-	if unfinished.Check(disk, second) == nil {
-		t.Error("without the first directory, nothing shows that the restore has finished")
+	err = unfinished.Check(disk, second)
+	if !strings.Contains(fmt.Sprint(err), "then delete "+filepath.Join(second, unfinished.FileName)) {
+		t.Errorf("nothing shows whether the restore has finished, but the error is %v", err)
 	}
 
 	f, err := store.OpenFile(second, id, disk)

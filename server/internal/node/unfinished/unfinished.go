@@ -55,12 +55,29 @@ func Check(fsys store.FS, dir string) error {
 	}
 
 	for _, dir := range dirs {
-		if _, is := Find(fsys, dir); is {
-			return fmt.Errorf("%s %w, and cannot be used: unless that 'raftarium restore' is "+
-				"still running, repeat it with the same directories", dir, store.ErrUnfinished)
+		if r, is := Find(fsys, dir); is {
+			return refusal(fsys, dir, r)
 		}
 	}
 	return nil
+}
+
+// refusal returns the error of Check.
+func refusal(fsys store.FS, dir string, r Record) error {
+	err := fmt.Errorf("%s %w, and cannot be used: unless that 'raftarium restore' is still "+
+		"running, repeat it with the same directories", dir, store.ErrUnfinished)
+
+	// If the restore was killed in its last steps, only its first directory has the outcome.
+	if _, _, ownErr := store.ReadIdentity(dir, fsys); ownErr != nil {
+		return err
+	}
+	_, _, firstErr := store.ReadIdentity(r.First, fsys)
+	if errors.Is(firstErr, store.ErrUnfinished) {
+		return err
+	}
+	return fmt.Errorf("%w. If the directories were moved, and 'raftarium doctor' accepts the one "+
+		"that was %s, the restore has finished after all: then delete %s instead", err, r.First,
+		filepath.Join(dir, FileName))
 }
 
 // Find reports whether a data directory belongs to a restore that has not finished. The record is
