@@ -10,7 +10,8 @@
 //   - Safe: no server leads without the committed entries, and all members end with the same log
 //     and the same configuration.
 //     A quorum has each acknowledged write in files that exist (deletion.go), and a server with a
-//     data marker elects no empty log (volumes.go).
+//     data marker elects no empty log (volumes.go). No server starts on a restore that was
+//     interrupted (interrupted_restore.go).
 //   - No stale decision: the second group follows only committed configurations of the first group,
 //     and never an older one than it has followed before.
 //   - Success is true: a membership change succeeds only when every group has committed it.

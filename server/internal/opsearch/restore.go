@@ -56,6 +56,7 @@ func (c *cluster) restore(survivor *server) {
 			survivor.dirs[group] = old[group].restoredFor(voters)
 		}
 	}
+	c.interruptRestore()
 	survivor.list = voters
 	survivor.start()
 }

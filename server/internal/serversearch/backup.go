@@ -94,11 +94,11 @@ func (c *cluster) restoreCluster(groups []string, source ...string) {
 		n.inService.Store(false)
 	}
 	dirs := []string{c.tempDir(), c.tempDir()}
-	output, _ := c.offlineCommand(slices.Concat(
-		[]string{"restore", "--json"}, source, []string{"--data"}, dirs)...)
+	output := c.restoreWithInterruptions(slices.Concat(
+		[]string{"restore", "--json"}, source, []string{"--data"}, dirs), dirs)
 	var result struct{ Cluster uuid.UUID }
 	_, report, _ := strings.Cut(output, "{") // lines of progress may precede the JSON
-	if err := json.Unmarshal([]byte("{"+report), &result); err != nil {
+	if err := json.NewDecoder(strings.NewReader("{" + report)).Decode(&result); err != nil {
 		c.failf(recovers, "the advised restore fails: %s", output)
 		return
 	}

@@ -31,6 +31,10 @@
 // if a quorum has its files. If a majority has lost them, a backup must have every acknowledged
 // write. Unlike a real server, a server here cannot read its deleted snapshots.
 //
+// A restore may be interrupted at any call to the file system, also when it is repeated
+// (restore.go). Unless it has finished, the commands and servers must refuse what it leaves. A
+// restored key-value group must continue above all indexes of the old one.
+//
 // The operator wipes a disk only if the failure model allows it. If a run leaves the model anyway,
 // it is counted as excluded, and later violations are ignored (failuremodel.go).
 //
@@ -60,7 +64,7 @@
 // Clients write, read, watch and lock, while the operator injects faults, unmounts volumes, takes
 // backups and changes the members. .ci/run runs 12 seeds of TestSearch, and 40 of
 // TestSearchWithFullDisks. Both tests take the -search flags. The first command below searches for
-// longer, on one processor. The second plants 15 bugs, one at a time, which the search must find
+// longer, on one processor. The second plants 16 bugs, one at a time, which the search must find
 // within 200 seeds.
 //
 //	go test ./server/cmd/raftarium -v -timeout 0 -run '^TestSearch$' \

@@ -19,6 +19,8 @@ func (c *cluster) ending() {
 	switch {
 	case detectsDeletion && !c.plan.memory && oneIn(c.random, 4):
 		c.deleteMostDirectories()
+	case !c.plan.memory && oneIn(c.random, 6):
+		c.restoreFromBackup()
 	case len(voters) <= 2 && len(members.Members()) > 1:
 		c.loseHalfOfTheVoters(c.nodes[pick(c.random, voters...)])
 	case len(voters) < 3:

@@ -43,6 +43,12 @@ var plantedBugs = []plantedBug{
 		wrong:     "",
 		violation: `"safe".*no quorum has on a disk`,
 	}, {
+		// The directory of an unfinished restore is accepted before the first one is complete.
+		name: "restore", file: "server/internal/node/unfinished/unfinished.go",
+		correct:   "return r, err != nil || first.Cluster != r.Cluster",
+		wrong:     "return r, err == nil && first.Cluster != r.Cluster",
+		violation: `"safe".*does not refuse an unfinished restore`,
+	}, {
 		// A server ignores its data marker.
 		name: "marker", file: "server/internal/node/founders/steer.go",
 		correct:   "case g.waiting(), g.isMissingData():",
