@@ -26,6 +26,31 @@ type write struct{ key, value string }
 type replica struct {
 	kv      *machine.KV // nil if the contents are not known
 	applied *logPrefix
+
+	// restored is the state in the snapshot that the server last started from or installed, and
+	// restoredAt is that snapshot's log. They outlive a restart, so that the next one need not
+	// apply the whole log again. restored is nil if there is no such state.
+	restored   *machine.KV
+	restoredAt *logPrefix
+}
+
+// restore sets the state to that of a snapshot of the given log.
+func (r *replica) restore(snapshot *logPrefix) {
+	var entries []raft.Entry
+	p := snapshot
+	for ; p != nil && p != r.restoredAt; p = p.previous {
+		entries = append(entries, p.entry)
+	}
+
+	kv := machine.NewKV()
+	if p != nil {
+		kv = r.restored.Clone().(*machine.KV)
+	}
+	for _, e := range slices.Backward(entries) {
+		kv.Apply(e)
+	}
+	r.restored, r.restoredAt = kv, snapshot
+	r.kv, r.applied = kv.Clone().(*machine.KV), snapshot
 }
 
 // writeLog records the contents of logs and state machines, and the outcomes of requests. It is nil
@@ -103,10 +128,10 @@ func (w *writeLog) observe(ev *trace.Event, after *trace.State) {
 	switch b := ev.Body.(type) {
 	case trace.Started, trace.Loaded:
 		r := w.replica(n.ID)
-		*r = replica{}
 		if p, known := w.prefix(n.Snapshot.Mark); known && (p == nil || !w.diverged) {
-			r.kv = machine.NewKV()
-			w.advance(r, p, 1)
+			r.restore(p)
+		} else {
+			*r = replica{}
 		}
 	case trace.Applied:
 		p, known := w.prefix(n.Log.Last())
@@ -151,6 +176,9 @@ func (w *writeLog) clone() *writeLog {
 	for i, r := range c.replicas {
 		if r.kv != nil {
 			c.replicas[i].kv = r.kv.Clone().(*machine.KV)
+		}
+		if r.restored != nil {
+			c.replicas[i].restored = r.restored.Clone().(*machine.KV)
 		}
 	}
 	return &c

@@ -61,6 +61,9 @@ func (v *view) holders(w write, inSnapshot bool) []raft.NodeID {
 	return v.servers(func(n *trace.NodeState) bool {
 		p, _ := v.writes.prefix(n.Log.Last())
 		for p != nil && p.write != w {
+			if !inSnapshot && p.entry.Index <= n.Log.Base.Index {
+				return false // the rest of the log is in the snapshot
+			}
 			p = p.previous
 		}
 		return p != nil && p.entry.Index <= n.Log.Base.Index == inSnapshot
