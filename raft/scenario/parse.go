@@ -13,12 +13,13 @@ import (
 )
 
 // Parse parses a scenario, as any editor saves it or as it is pasted from a document. The title
-// defaults to name. An error that belongs to a line starts with "NAME.txt:LINE: ".
+// defaults to name. An error that belongs to a line starts with "NAME.txt:LINE: ", or with
+// "NAME:LINE: " if name is the path of a file.
 func Parse(name, text string) (*Scenario, error) {
 	if len(text) > maxText {
-		return nil, say.Errorf("%s.txt: a scenario may have at most %d bytes", name, maxText)
+		return nil, say.Errorf("%s: a scenario may have at most %d bytes", fileOf(name), maxText)
 	}
-	p := &parser{s: &Scenario{Name: name, Title: name, Config: defaults()}, file: name + ".txt",
+	p := &parser{s: &Scenario{Name: name, Title: name, Config: defaults()}, file: fileOf(name),
 		vocabulary: newVocabulary()}
 	plain, err := textfile.Decode([]byte(text))
 	if err != nil {
@@ -34,6 +35,15 @@ func Parse(name, text string) (*Scenario, error) {
 		return nil, err
 	}
 	return p.s, nil
+}
+
+// fileOf returns the file that errors name for a scenario. A name with a dot or a path separator is
+// already a path.
+func fileOf(name string) string {
+	if strings.ContainsAny(name, `./\`) {
+		return name
+	}
+	return name + ".txt"
 }
 
 // encodingError adds the file to an error of package textfile, and the line if the error names one.

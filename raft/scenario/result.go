@@ -70,14 +70,14 @@ func (r *Result) Text() string { return r.text }
 func (r *Result) Err() error {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Why != "" {
-			return say.Errorf("%s.txt:%d: %s: %s (at %s)", r.Scenario.Name, v.Step.Line,
+			return say.Errorf("%s:%d: %s: %s (at %s)", fileOf(r.Scenario.Name), v.Step.Line,
 				v.Step.Text, v.Why, spanText(v.At))
 		}
 	}
 	if r.Broken != "" {
 		property, _, _ := strings.Cut(r.Broken, ":")
-		return say.Errorf(`%s.txt:%d: %s (if that is intended, add "expect broken %s")`,
-			r.Scenario.Name, r.brokenAt, describeViolation(r.Broken), property)
+		return say.Errorf(`%s:%d: %s (if that is intended, add "expect broken %s")`,
+			fileOf(r.Scenario.Name), r.brokenAt, describeViolation(r.Broken), property)
 	}
 	return nil
 }

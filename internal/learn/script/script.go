@@ -29,8 +29,8 @@ type Problem struct {
 	Text string `json:"text"`
 }
 
-// In formats the problem as an error of the form NAME.txt:LINE: TEXT, like those of scenario.Parse.
-func (p Problem) In(name string) error { return fmt.Errorf("%s.txt:%d: %s", name, p.Line, p.Text) }
+// In formats the problem as an error of the form FILE:LINE: TEXT, like those of scenario.Parse.
+func (p Problem) In(file string) error { return fmt.Errorf("%s:%d: %s", file, p.Line, p.Text) }
 
 // Step is the outcome of one step.
 type Step struct {

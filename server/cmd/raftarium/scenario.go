@@ -6,13 +6,13 @@ import (
 	"io"
 	"io/fs"
 	"net/url"
-	"path/filepath"
 	"slices"
 	"strings"
 	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/boundedfile"
 	"github.com/raftarium/raftarium/internal/learn/script"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/server"
@@ -20,8 +20,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
-// maxScenario is the largest file, in bytes, that is taken for a scenario.
-const maxScenario = 1 << 20
+const (
+	// maxScenario is the largest text that scenario.Parse accepts, in bytes of UTF-8.
+	maxScenario = 256 << 10
+	// maxScenarioFile leaves room for such a text in UTF-16, with a byte-order mark and CRLF.
+	maxScenarioFile = 4*maxScenario + 2
+)
 
 func scenarioCommand() *cobra.Command {
 	var grammar bool
@@ -128,23 +132,27 @@ func shareScenario(out io.Writer, name, site string) error {
 	return exit.Error{Status: exit.Violation, Err: r.Problems[0].In(name)}
 }
 
-// readScript returns the name and the text of a file or, if arg does not look like a path, of a
-// scenario in the library.
-func readScript(arg string) (name, text string, err error) {
+// readScript returns the text of a file or, if arg does not look like a path, of a scenario in the
+// library. It also returns the file that errors refer to.
+func readScript(arg string) (file, text string, err error) {
 	if !strings.ContainsAny(arg, `./\`) {
 		text, err = named(arg)
-		return arg, text, err
+		return arg + ".txt", text, err
 	}
-	body, err := server.ReadText(arg, maxScenario)
+	body, err := server.ReadText(arg, maxScenarioFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", "", fmt.Errorf("there is no file %s; 'raftarium scenario' lists the library",
 			arg)
 	}
+	if _, tooLong := errors.AsType[*boundedfile.TooLongError](err); tooLong ||
+		len(body) > maxScenario {
+		return "", "", fmt.Errorf("%s is too long: a script can have %d KiB, or 32 KB with --share",
+			arg, maxScenario>>10)
+	}
 	if err != nil {
 		return "", "", fmt.Errorf("reading the scenario: %w", err)
 	}
-	base := filepath.Base(arg)
-	return strings.TrimSuffix(base, filepath.Ext(base)), string(body), nil
+	return arg, string(body), nil
 }
 
 func readScenario(arg string) (*scenario.Scenario, error) {

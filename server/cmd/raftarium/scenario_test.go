@@ -48,9 +48,13 @@ func TestScenariosOfOnesOwn(t *testing.T) {
 		write("odd.txt", "title x\nfly\n"): "odd.txt:2",
 		filepath.Join(dir, "none.txt"):     "there is no file",
 		write("empty.txt", ""):             "has no steps",
-		write("comment.txt", "\ufeff# later\r\ntitle T\r\n"): "has no steps",
+		write("comment.txt", "\ufeff# later\r\ntitle T\r\n"):      "has no steps",
+		write("week3.md", "nodes 3\nkil S1\n"):                    filepath.Join(dir, "week3.md") + ":2: ",
+		write("wish", "expect leader"):                            filepath.Join(dir, "wish") + ":1: ",
+		write("full.txt", strings.Repeat("#\n", maxScenario/2)):   "full.txt:1: the script has no steps",
+		write("huge.txt", strings.Repeat("#\n", maxScenarioFile)): "a script can have 256 KiB",
 		"nothing": "there is no scenario",
-		write("big.txt", strings.Repeat("#\n", maxScenario)): "longer than the 1048576 bytes",
+		write("big.txt", strings.Repeat("#\n", maxScenario)): "a script can have 256 KiB",
 	} {
 		if _, err := scenarioOutput(t, arg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s is refused with %v, want %q", filepath.Base(arg), err, want)
