@@ -5,7 +5,6 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -39,29 +38,6 @@ func TestARemovedServerStopsCampaigningInANewSimulation(t *testing.T) {
 		if removed, _ := c.Status(3); removed.Role != raft.Learner || after.Term != before.Term {
 			t.Errorf("pre-vote %s: S3 is a %v, and the term went from %d to %d", preVote,
 				removed.Role, before.Term, after.Term)
-		}
-	}
-}
-
-func TestOnlyALinkWithAMembershipChangeRecordsLimitCampaigns(t *testing.T) {
-	link := func(limit bool, actions ...sim.Action) string {
-		cfg := sim.DefaultConfig()
-		cfg.Raft.LimitCampaigns = limit
-		text, err := branch.Say(cfg, "", trace.Position{}, sim.Redo{Actions: actions})
-		if err != nil {
-			t.Fatal(err)
-		}
-		return text
-	}
-	if link(true) != link(false) {
-		t.Error("a link without a membership change has the setting, which earlier releases reject")
-	}
-	change := sim.Action{Command: trace.Command{Kind: trace.CommandChange,
-		Change: raft.Change{Remove: []raft.NodeID{3}}}}
-	for address, want := range map[string]bool{link(false): true, link(true, change): true,
-		link(false, change): false, "sim:?scenario=swarm&reach=13": false} {
-		if got := open(t, address).RaftConfig().LimitCampaigns; got != want {
-			t.Errorf("%s: LimitCampaigns is %v, want %v", address, got, want)
 		}
 	}
 }

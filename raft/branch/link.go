@@ -68,9 +68,6 @@ func Say(cfg sim.Config, bug string, at trace.Position, redo sim.Redo) (string, 
 	if bug != "" {
 		cfg.Raft.Rules, cfg.Flaw = nil, 0 // which its name says
 	}
-	if hasFixedMembers(&cfg, redo.Actions) {
-		cfg.Raft.LimitCampaigns = false // opening the link turns it on again
-	}
 	settings, err := cfg.AppendSettings(nil)
 	if err != nil {
 		return "", err
@@ -90,10 +87,8 @@ func Say(cfg sim.Config, bug string, at trace.Position, redo sim.Redo) (string, 
 	return text, nil
 }
 
-// hasFixedMembers reports whether a link's run has no membership change, so that
-// raft.Config.LimitCampaigns cannot have affected it. Such a run always opens with that setting,
-// which then applies to the visitor's own changes. Its link omits the setting, so that earlier
-// releases can still open it.
+// hasFixedMembers reports whether a link's run has no membership change. Up to release 0.12, such a
+// link omitted raft.Config.LimitCampaigns, and always opened with that setting.
 func hasFixedMembers(cfg *sim.Config, actions []sim.Action) bool {
 	return cfg.Scenario != "swarm" && !slices.ContainsFunc(actions, func(a sim.Action) bool {
 		return a.Command.Kind == trace.CommandChange

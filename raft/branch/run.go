@@ -1,6 +1,7 @@
 package branch
 
 import (
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/say"
@@ -28,15 +29,18 @@ var (
 // Open opens a simulation by its address, as sim.ParseURI knows it, or by the link of a Run. The
 // error says what is wrong with it.
 func Open(address string) (*Run, error) {
-	return OpenIn(address, func(name string, _ *sim.Config) error {
+	return OpenIn(simaddress.Typed(address), func(name string, _ *sim.Config) error {
 		return say.Errorf("this program has the right rules alone, not bug=%s", name)
 	})
 }
 
 // OpenIn is Open for an address that may name a historical bug, bug=NAME: breaks puts it into the
 // cluster. Its error says that there is none of that name.
+//
+// Exported tests call OpenIn, and those of release 0.12 may have an address with neither run= nor
+// fixes=. Such an address therefore runs without the fixes. Use simaddress.Typed for a new run.
 func OpenIn(address string, breaks func(name string, cfg *sim.Config) error) (*Run, error) {
-	c, l, err := cluster(address, breaks)
+	c, l, err := cluster(simaddress.Stored(address), breaks)
 	if err != nil {
 		return nil, err
 	}
@@ -81,13 +85,17 @@ func configured(address string) (cfg sim.Config, l link, err error) {
 	if err != nil {
 		return cfg, l, err
 	}
+	predatesFixes := l.recorded() && !simaddress.Has(uri, "fixes")
+	if predatesFixes {
+		uri = simaddress.Stored(uri)
+	}
 	if cfg, err = sim.ParseURI(uri); err != nil {
 		return cfg, l, err
 	}
 	if err := cfg.TakeSettings(l.settings); err != nil {
 		return cfg, l, err
 	}
-	if hasFixedMembers(&cfg, l.redo.Actions) {
+	if predatesFixes && hasFixedMembers(&cfg, l.redo.Actions) {
 		cfg.Raft.LimitCampaigns = true
 	}
 	if err := l.applyInitialSettings(&cfg); err != nil {

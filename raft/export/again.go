@@ -2,9 +2,10 @@ package export
 
 import (
 	"errors"
-	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
@@ -19,6 +20,9 @@ type tally struct {
 	events, hash uint64
 	at           raft.Time
 	broken       []string // the properties that are broken, in the order in which they broke
+
+	// scriptHash is like hash, but ignores what a script cannot express; see asInScript.
+	scriptHash uint64
 }
 
 // take takes an event into account. A recording that begins in the middle of its run begins with a
@@ -35,7 +39,32 @@ func (t *tally) take(ev *trace.Event) {
 	if ev.Body.Kind().InRun() {
 		t.events++
 		t.hash, t.at = trace.HashEvent(t.hash, ev), ev.At
+		t.scriptHash = trace.HashEvent(t.scriptHash, asInScript(*ev))
 	}
+}
+
+// asInScript returns the event that a script causes in place of ev. The two differ only in a label:
+// a script can end a server only by killing it, and has no browser store.
+func asInScript(ev trace.Event) *trace.Event {
+	switch b := ev.Body.(type) {
+	case trace.Crashed:
+		if b.Why == downcause.Died {
+			b.Why, b.Stays = downcause.Killed, true
+			ev.Body = b
+		}
+	case trace.Started:
+		b.Store = scriptStore(b.Store)
+		ev.Body = b
+	}
+	return &ev
+}
+
+// scriptStore returns the store of a script that behaves like the given one.
+func scriptStore(store string) string {
+	if store == "browser" {
+		return "file"
+	}
+	return store
 }
 
 // count tallies the whole recording.
@@ -45,6 +74,11 @@ func (r *Recording) count() (t tally, err error) {
 		return nil
 	})
 	return t, err
+}
+
+// address returns the address that repeats a recorded simulation.
+func (r *Recording) address() string {
+	return simaddress.OfRecording(r.header.URI, r.Events().Next)
 }
 
 // again runs a recorded simulation again, from its address, and gives what was done in it. The
@@ -65,7 +99,7 @@ func (r *Recording) again() (k scenario.Case, end tally, err error) {
 	if end, err = r.count(); err != nil {
 		return k, end, err
 	}
-	c, _, err := branch.Cluster(h.URI, mutant.Break)
+	c, _, err := branch.Cluster(r.address(), mutant.Break)
 	if err != nil {
 		return k, end, err
 	}
@@ -81,13 +115,10 @@ func (r *Recording) again() (k scenario.Case, end tally, err error) {
 		return k, end, errors.New("its address does not say all that was done in it: run again, " +
 			"it is another run")
 	}
+	end.scriptHash = t.scriptHash // a recording may lack the first events
 	k = scenario.Case{Config: c.Config(), Bug: valueIn(h.URI, "bug"), Actions: c.Actions(),
 		End: trace.Position{Events: end.events, At: end.at}}
 	k.Config.Nemesis, k.Config.Scenario = sim.Nemesis{}, ""
-	isChange := func(a sim.Action) bool { return a.Command.Kind == trace.CommandChange }
-	if !slices.ContainsFunc(k.Actions, isChange) {
-		k.Config.Raft.LimitCampaigns = false // it had no effect, so the script need not name it
-	}
 	return k, end, nil
 }
 

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/export"
@@ -35,7 +36,7 @@ type wish struct {
 // saved plays a simulation in which this is done, and saves it as the page does.
 func saved(t testing.TB, uri string, until raft.Time, wishes ...wish) ([]byte, *world.Timeline) {
 	t.Helper()
-	run, err := branch.OpenIn(uri, mutant.Break)
+	run, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
 	if err != nil {
 		t.Fatal(err)
 	}

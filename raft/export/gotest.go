@@ -20,7 +20,7 @@ func writeTest(w io.Writer, r *Recording) error {
 		return err
 	}
 	_, err = io.WriteString(w, say.Textf(testText, titleOf(&r.header, &end),
-		literal(r.header.URI), end.events, trace.HashText(end.hash), list(end.broken)))
+		literal(r.address()), end.events, trace.HashText(end.hash), list(end.broken)))
 	return err
 }
 

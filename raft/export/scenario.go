@@ -2,8 +2,8 @@ package export
 
 import (
 	"io"
-	"slices"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -16,19 +16,15 @@ func writeScenario(w io.Writer, r *Recording) error {
 	if err != nil {
 		return err
 	}
+	k.Config.Store = scriptStore(k.Config.Store)
+	k.End.At = max(k.End.At, raft.Microsecond) // a script needs a step
+
 	text := k.Text(titleOf(&r.header, &end), "")
-	played, err := byTime(k, &end)
+	played, err := play(text, &end)
 	if err != nil {
-		return err
+		return say.Errorf("the run does not fit into a script, so export it as a Go test: %w", err)
 	}
-	remark := say.Textf("# With version %d of the simulation its first %d events have the hash\n"+
-		"# %s, as in the recording.\n", sim.Version, end.events, trace.HashText(end.hash))
-	if played.hash != end.hash {
-		remark = "# Some of it was done at moments at which several things happened at once. A\n" +
-			"# text does not say between which of them: it gives another run than the\n" +
-			"# recording.\n"
-	}
-	_, err = io.WriteString(w, remark+text)
+	_, err = io.WriteString(w, comparison(&played, &end)+text)
 	return err
 }
 
@@ -36,17 +32,42 @@ func titleOf(h *trace.Header, end *tally) string {
 	return say.Textf("A recorded run of %s, seed %d", world.Moment(end.at), h.Seed)
 }
 
-// byTime plays a case as its text does, which knows of times alone, up to where a recording ends.
-func byTime(k scenario.Case, end *tally) (t tally, err error) {
-	k.Actions = slices.Clone(k.Actions)
-	for i := range k.Actions {
-		k.Actions[i].Events = 0
+// comparison returns a comment that says how a script's run relates to the recorded one.
+func comparison(played, recorded *tally) string {
+	switch {
+	case played.hash == recorded.hash:
+		return say.Textf("# With version %d of the simulation its first %d events have the hash\n"+
+			"# %s, as in the recording.\n", sim.Version, recorded.events,
+			trace.HashText(recorded.hash))
+	case played.scriptHash == recorded.scriptHash:
+		return say.Textf("# With version %d of the simulation its first %d events are those of\n"+
+			"# the recording, except that each random crash is a kill, and a browser store\n"+
+			"# is a file store.\n", sim.Version, recorded.events)
 	}
-	_, _, err = k.Play(func(evs []trace.Event) bool {
-		for i := 0; i < len(evs) && t.events < end.events; i++ {
-			t.take(&evs[i])
+	return "# Some of it was done at moments at which several things happened at once. A\n" +
+		"# text does not say between which of them: it gives another run than the\n" +
+		"# recording.\n"
+}
+
+// play runs a script up to where a recording ends.
+func play(text string, end *tally) (t tally, err error) {
+	s, err := scenario.Parse("script", text)
+	if err != nil {
+		return t, err
+	}
+	p, err := s.Play()
+	if err != nil {
+		return t, err
+	}
+
+	var events []trace.Event
+	for reached := raft.Time(-1); reached < end.at; {
+		if events, reached, err = p.Next(end.at, events[:0]); err != nil {
+			return t, err
 		}
-		return t.events < end.events
-	})
-	return t, err
+		for i := 0; i < len(events) && t.events < end.events; i++ {
+			t.take(&events[i])
+		}
+	}
+	return t, nil
 }

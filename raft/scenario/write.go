@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
@@ -16,9 +17,10 @@ func (k *Case) Text(title, broken string) string {
 	if k.Bug != "" {
 		w.line("bug", k.Bug)
 	}
-	plain := defaults()
+	cfg, plain := k.Config, defaults()
+	cfg.Raft = cfg.Raft.WithFixes()
 	for _, s := range settings() {
-		if value := s.write(&k.Config); value != s.write(&plain) || s.name == "nodes" {
+		if value := s.write(&cfg); value != s.write(&plain) || isAlwaysWritten(s.name) {
 			w.line(s.name, value)
 		}
 	}
@@ -34,6 +36,13 @@ func (k *Case) Text(title, broken string) string {
 	within := (max(k.End.At-w.at, 0)/raft.Second + 2) * raft.Second
 	w.b.WriteString("run until broken " + broken + " within " + spanText(within) + "\n")
 	return w.b.String()
+}
+
+// isAlwaysWritten reports whether a script states a setting even if it has its default value. The
+// fixes are stated because their default differs between releases.
+func isAlwaysWritten(name string) bool {
+	return name == "nodes" ||
+		slices.ContainsFunc(raftRecovery(), func(s setting) bool { return s.name == name })
 }
 
 // writer writes a scenario.

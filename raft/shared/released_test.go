@@ -2,6 +2,7 @@ package shared
 
 import (
 	"bufio"
+	"cmp"
 	"compress/gzip"
 	"fmt"
 	"os"
@@ -49,7 +50,7 @@ func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
 			if runs++; runs%testenv.Size(1, 8) != 0 {
 				continue
 			}
-			if got := twoSecondsOn(t, l.Address); got != want {
+			if got := twoSecondsAfter(t, l); got != want {
 				t.Errorf("%.150s: events and hash are %s, want %s", query, got, want)
 			}
 		}
@@ -59,14 +60,14 @@ func TestLinksOfTheFirstReleaseShowTheSameRuns(t *testing.T) {
 	}
 }
 
-// twoSecondsOn runs a link until two seconds after the time that it points to.
-func twoSecondsOn(t *testing.T, address string) string {
+// twoSecondsAfter runs a link until two seconds after the time that it points to.
+func twoSecondsAfter(t *testing.T, l Link) string {
 	t.Helper()
-	c, at, err := branch.Cluster(address, mutant.Break)
+	c, at, err := branch.Cluster(l.Address, mutant.Break)
 	if err != nil {
 		return err.Error()
 	}
-	at += 2 * raft.Second
+	at = cmp.Or(l.At, at) + 2*raft.Second
 	for reached := raft.Time(-1); reached < at; {
 		if _, reached, err = c.Next(at, nil); err != nil {
 			return err.Error()

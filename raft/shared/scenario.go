@@ -54,6 +54,8 @@ func (q *query) scenarioLink(name string) (l Link, err error) {
 			"you may see something else than the person who shared it"
 	}
 
+	l.Address = q.withLinkedFixes(l.Address)
+
 	switches := q.only([]string{"preVote", "checkQuorum", "leaseReads"})
 	if strings.HasSuffix(name, fixedSuffix) {
 		l.Address = strings.Replace(l.Address, "&bug="+s.Bug, "", 1)
@@ -62,6 +64,23 @@ func (q *query) scenarioLink(name string) (l Link, err error) {
 		l.Address += "&" + strings.TrimPrefix(q.text(append(switches, pair{"varied", "1"})), "?")
 	}
 	return l, nil
+}
+
+// withLinkedFixes gives a scenario's address the fixes that the link names. A share link, which has
+// an edition, names none only if it is from release 0.12 or earlier. The address then names none
+// either, as in that release. withLinkedFixes in static/addresses/uri.js does the same.
+func (q *query) withLinkedFixes(address string) string {
+	fixes := q.value("fixes")
+	if fixes == "" && q.value("edition") == "" {
+		return address
+	}
+
+	before, after, _ := strings.Cut(address, "&fixes=")
+	_, after, _ = strings.Cut(after, "&")
+	if fixes != "" {
+		before += "&fixes=" + fixes
+	}
+	return before + "&" + after
 }
 
 // scenarioNamed looks up a scenario in the library, or else among the runs of historical bugs.

@@ -28,8 +28,8 @@ var defaults = [...]pair{{"nodes", "5"}, {"seed", "7"}, {"store", "file"}, {"mac
 // optionalKeys are the other parameters that the page passes to a simulation. Any remaining
 // parameter either controls the page itself or was added by another site.
 var optionalKeys = [...]string{"bug", "clients", "delay", "jitter", "loss", "duplicate",
-	"reorder", "reach", "roundTrip", "electionTimeout", "elections", "at", "run", "preVote",
-	"checkQuorum", "leaseReads", "varied"}
+	"reorder", "reach", "roundTrip", "electionTimeout", "elections", "fixes", "faultsUntil", "at",
+	"run", "preVote", "checkQuorum", "leaseReads", "varied"}
 
 // presets are the scenarios that are built into the simulator. They have no captions.
 var presets = [...]string{"first", "away", "quiet", "swarm"}

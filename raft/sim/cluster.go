@@ -81,6 +81,7 @@ func begin(cfg Config, was earlier) (*Cluster, error) {
 	if _, err := machine.New(cfg.Machine); err != nil && cfg.Custom == nil {
 		return nil, say.Errorf("sim: %w", err)
 	}
+	cfg.Raft = cfg.Raft.WithFixes()
 	custom := cfg.Custom // a scenario may replace the whole configuration
 	sc.adjust(&cfg)
 	if custom != nil {

@@ -128,8 +128,8 @@ type Config struct {
 }
 
 // DefaultConfig gives a cluster as a page opens it: links of 8 to 12 ms, disks of 1 to 2 ms, two
-// clients. It turns off five settings for the recovery from lost data, so that old share links keep
-// their runs. To simulate a real server, pass the field Raft through host.ServerConfig.
+// clients. It has every setting that safety depends on. To simulate a real server's other settings
+// too, pass the field Raft through host.ServerConfig.
 func DefaultConfig() Config {
 	r := raft.DefaultConfig()
 	r.Heartbeat = 50 * raft.Millisecond
@@ -137,9 +137,6 @@ func DefaultConfig() Config {
 	r.Trailing = 8
 	r.MaxBatch = 64
 	r.MaxInflight = 8
-	// Links that do not name these settings were made without them.
-	r.StrictRollback, r.Reelect, r.LimitCampaigns = false, false, false
-	r.SkipStaleRejections, r.Caution = false, 0
 	return Config{
 		Nodes: 5, Seed: 1, Store: "file", Machine: "kv", Scenario: "first",
 		Link:    trace.Link{Delay: 8 * raft.Millisecond, Jitter: 4 * raft.Millisecond},

@@ -138,7 +138,9 @@ func (c *Config) AppendSettings(dst []byte) ([]byte, error) {
 	}
 	var values [mostKnobs]uint64
 	usual.knobs(func(k int, v uint64) uint64 { values[k] = v; return v })
-	c.knobs(func(k int, v uint64) uint64 {
+	actual := *c
+	actual.Raft = c.Raft.WithFixes()
+	actual.knobs(func(k int, v uint64) uint64 {
 		if v != values[k] {
 			dst = binary.AppendUvarint(binary.AppendUvarint(dst, uint64(k)), v)
 		}

@@ -105,6 +105,7 @@ func SwarmWithin(reach int, seed uint64, until raft.Time) Config {
 func firstSwarm(seed uint64, until raft.Time) Config {
 	d := drawer{rng.New(seed).Split("swarm", 0)}
 	cfg := DefaultConfig()
+	cfg.setFixes(fixSet{}) // each is drawn from the reach that introduced it
 	cfg.Seed, cfg.Scenario, cfg.Rest = seed, "swarm", until
 	cfg.Nodes = int(d.one(3, 5, 3, 5, 4, 7, 6, 1, 2))
 	cfg.Fsync = raft.Time(d.one(100, 1000, 5000, 20_000))
@@ -128,9 +129,12 @@ const SwarmSpan = 15 * raft.Second
 // drawSwarm draws what is not drawn yet.
 func drawSwarm(c *Config) {
 	if c.Nemesis.Every == 0 {
-		rules := c.Raft.Rules
+		rules, fixes := c.Raft.Rules, c.fixes()
 		*c = SwarmWithin(c.Reach, c.Seed, SwarmSpan)
 		c.Raft.Rules = rules
+		if !c.drawsFixes() {
+			c.setFixes(fixes)
+		}
 	}
 }
 

@@ -9,7 +9,8 @@ import (
 )
 
 // URI says a configuration in the words of the page: sim:?nodes=5&seed=7&store=file. What else
-// ParseURI takes is named where it is not as usual.
+// ParseURI takes is named where it is not as usual. The fixes are named unless reach decides
+// them.
 func (c *Config) URI() string {
 	uri := say.Textf("sim:?nodes=%d&seed=%d&store=%s&machine=%s&scenario=%s", c.Nodes, c.Seed,
 		c.Store, c.Machine, c.Scenario)
@@ -40,13 +41,21 @@ func (c *Config) URI() string {
 			uri += "&" + n.key + "=" + strconv.FormatUint(n.is, 10)
 		}
 	}
+	if !c.drawsFixes() {
+		uri += "&fixes=" + c.fixes().text()
+	}
+	if n := c.Nemesis; n == RandomFaults(n.Until) && n != usual.Nemesis {
+		uri += "&faultsUntil=" + strconv.FormatInt(int64(n.Until), 10)
+	}
 	return uri
 }
 
 // ParseURI reads a configuration. Keys that are not named keep their default: nodes, seed, store,
 // machine, scenario, engine, clients, and delay, jitter (milliseconds), loss, duplicate, reorder
 // (parts per million) of every link. reach says what the scenario swarm draws; without it, what it
-// drew when links did not name that.
+// drew when links did not name that. fixes is all, none, or the names of those settings of
+// raft.Config.WithFixes that are on, as in reelect-caution. faultsUntil (microseconds) adds
+// RandomFaults.
 func ParseURI(uri string) (Config, error) {
 	c := DefaultConfig()
 	query, ok := strings.CutPrefix(uri, "sim:")
@@ -96,6 +105,12 @@ func (c *Config) set(key, value string) error {
 			c.EngineName = ""
 		}
 		return nil
+	case "fixes":
+		on, err := parseFixes(value)
+		c.setFixes(on)
+		return err
+	case "faultsUntil":
+		return c.setFaultsUntil(value)
 	case "seed":
 		n, err := strconv.ParseUint(value, 0, 64)
 		if err != nil {

@@ -43,13 +43,19 @@ func doubtText(n *raft.Note) string {
 		return say.Textf("may have lost its term, its vote and all entries after %d: "+inDoubt,
 			n.Index)
 	}
-	return say.Textf("may have lost entries after %d that it had acknowledged: "+inDoubt, n.Index)
+	return say.Textf("may have lost entries after %d that it had acknowledged: "+inDoubtWithVote,
+		n.Index)
 }
 
 // inDoubt is the part of a sentence that explains the voting restriction on a server that may have
 // lost data.
 const inDoubt = "until it has caught up, its vote counts only if all members vote for the same " +
 	"candidate"
+
+// inDoubtWithVote is inDoubt for a server that still has its term and vote. See
+// raft.Config.Reelect.
+const inDoubtWithVote = "until it has caught up, its vote counts only for the former leader, or " +
+	"if all members vote for the same candidate"
 
 func trustedText(n *raft.Note) string {
 	switch n.Why {

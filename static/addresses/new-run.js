@@ -51,7 +51,7 @@ export function settingsAt({ settings, source, time }) {
 export function keysOf(uri, settings) {
 	/** @type {Keys} */
 	const keys = { ...DEFAULTS, bug: "", ...Object.fromEntries(new URLSearchParams(uri.replace(/^sim:/, ""))),
-		...simOf(uri), at: "", run: "", varied: "" };
+		...simOf(uri), fixes: "", at: "", run: "", varied: "" };
 	if (!settings) return keys;
 	const roundTrip = millis(settings.roundTripMicros);
 	return { ...keys,

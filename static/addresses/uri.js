@@ -13,7 +13,7 @@ const KEYS = Object.keys(DEFAULTS);
 
 /** What an address may say beside these: of the network, and where a link leads. */
 const MORE = ["bug", "clients", "delay", "jitter", "loss", "duplicate", "reorder", "reach",
-	"roundTrip", "electionTimeout", "elections", "at", "run"];
+	"roundTrip", "electionTimeout", "elections", "fixes", "faultsUntil", "at", "run"];
 
 /** What it may switch on or off, also in a run that was shared without that. */
 const SWITCHES = ["preVote", "checkQuorum", "leaseReads", "varied"];
@@ -55,6 +55,23 @@ export const withScript = address => (/[?&](tour=)?script\b[^#]*$/.test(address)
 export function variedUri(uri, search) {
 	const own = withEngine(parts(search, SWITCHES.slice(0, -1)), /[?&]bug=/.test(uri) ? "" : engineOf(search));
 	return own && uri.includes("run=") ? `${uri}${own}&varied=1` : uri + own;
+}
+
+/**
+ * fixesOf returns the parameter that names a lesson's fixes in its link. A script's text decides its own.
+ * @param {{name: string, uri: string}} tour
+ */
+const fixesOf = ({ name, uri }) => (name === SCRIPT ? "" : parts(uri, ["fixes"]));
+
+/**
+ * withLinkedFixes returns a lesson's URI with the fixes that a query names. A share link, which has an
+ * edition, names none only if it is from release 0.12 or earlier. The URI then names none either, as
+ * in that release. raft/shared does the same.
+ * @param {{name: string, uri: string}} tour @param {string} search
+ */
+export function withLinkedFixes({ name, uri }, search) {
+	const fixes = parts(search, ["fixes"]), isShared = parts(search, ["edition"]) !== "";
+	return name !== SCRIPT && (fixes || isShared) ? uri.replace(/&fixes=[^&]*/, fixes) : uri;
 }
 
 /** switchesIn is what an address switches on or off, to be appended to another one. */
@@ -118,7 +135,7 @@ export function sharedQuery(link, tour, { time, branches }) {
 	const name = withEngine(encodeURIComponent(tour.name), engineOf(tour.uri));
 	const left = leftAt(tour, branches);
 	return left === Infinity
-		? `${withEngine(tourQuery(tour, "scenario"), engineOf(tour.uri))}&at=${Math.round(time.at)}&edition=${editionOf(tour.uri)}${switchesIn(tour.uri)}`
+		? `${withEngine(tourQuery(tour, "scenario"), engineOf(tour.uri))}&at=${Math.round(time.at)}&edition=${editionOf(tour.uri)}${fixesOf(tour)}${switchesIn(tour.uri)}`
 		: `${toQuery(link)}&tour=${name}&left=${left}`;
 }
 

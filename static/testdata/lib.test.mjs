@@ -263,6 +263,14 @@ test("a token goes into the uri for the stage and nowhere else", () => {
 	assert.equal(uri.simUri({ ...uri.simOf(etcd), nodes: 5 }), etcd.replace("nodes=3", "nodes=5"));
 	assert.equal(uri.variedUri("sim:?run=x", "?engine=etcd"), "sim:?run=x&engine=etcd&varied=1");
 	assert.equal(uri.variedUri("sim:?bug=b&run=x", "?engine=etcd"), "sim:?bug=b&run=x", "bugs are ours");
+	const lesson = { name: "figure8", uri: "sim:?nodes=5&fixes=all&at=0&run=AQQAAAx_cE9A" };
+	const shared = uri.sharedQuery("", lesson, { time: { at: 7 }, branches: [] });
+	assert.equal(shared, "?scenario=figure8&at=7&edition=x_cE9A&fixes=all");
+	for (const search of [shared, "?scenario=figure8"]) assert.equal(uri.withLinkedFixes(lesson, search), lesson.uri);
+	const of012 = "?scenario=figure8&at=7&edition=x_cE9A";
+	assert.equal(uri.withLinkedFixes(lesson, of012), "sim:?nodes=5&at=0&run=AQQAAAx_cE9A");
+	assert.equal(uri.withLinkedFixes({ ...lesson, name: uri.SCRIPT }, of012), lesson.uri, "a script gets the fixes");
+	assert.match(uri.fromPage("?fixes=none&faultsUntil=5"), /&fixes=none&faultsUntil=5$/);
 	assert.deepEqual(["", "?explore&lang=de", "?explore&seed=7", "?engine=etcd", "?elections=manual"].map(uri.namesNoSource),
 		[true, true, false, false, false]);
 	assert.equal(uri.fromPage("?nodes=3&seed=9"),

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -16,7 +17,7 @@ const frame = 16 * ms
 // its election.
 func watched(t *testing.T, uri string) *Player {
 	t.Helper()
-	c, err := branch.OpenIn(uri, nil)
+	c, err := branch.OpenIn(simaddress.Typed(uri), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall/js"
 
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/export"
 	"github.com/raftarium/raftarium/raft/moment"
@@ -46,7 +47,7 @@ func (k *kit) open(uri string) (trace.Source, error) {
 		if strings.Contains(uri, "store=moment") {
 			return k.begin(uri)
 		}
-		r, err := branch.OpenIn(uri, mutant.Break)
+		r, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
 		if err != nil {
 			return nil, err // not r, which would be a source that is nil
 		}
@@ -119,7 +120,7 @@ func (k *kit) take(file js.Value) {
 		h := k.recording.Header()
 		about["lost"], about["kind"] = k.recording.Lost(), h.Kind.String()
 		if h.Fresh() && h.Engine != trace.LabEngine && strings.HasPrefix(h.URI, "sim:") {
-			about["run"] = h.URI
+			about["run"] = simaddress.OfRecording(h.URI, k.recording.Events().Next)
 		}
 	}
 	js.Global().Call("postMessage", map[string]any{"about": about})

@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
 	"github.com/raftarium/raftarium/internal/learn/script"
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -20,7 +21,7 @@ import (
 func main() { worker.Serve(open, respond) }
 
 func open(uri string) (trace.Source, error) {
-	r, err := branch.OpenIn(uri, mutant.Break)
+	r, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
 	if err != nil {
 		return nil, err // not r, which would be a non-nil interface
 	}

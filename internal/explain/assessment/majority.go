@@ -171,6 +171,10 @@ func (a *Assessment) alike(s, other *Server) bool {
 			return false
 		}
 	}
+	mayNeedDoubtfulVote := other.Obstacle == VotesInDoubt || other.Obstacle == ObstacleUnknown
+	if mayNeedDoubtfulVote && a.Find(func(v *Server) bool { return v.Doubtful }) != nil {
+		return false // only one of the two may be the former leader
+	}
 	return s.Last == other.Last && s.Suffrage == other.Suffrage && s.Counts(s.ID) &&
 		other.Counts(other.ID) && !s.OtherVoters && !other.OtherVoters
 }
@@ -200,9 +204,28 @@ func (a *Assessment) obstacleOf(s *Server) Obstacle {
 	case !a.Count(s.Config, sure).Enough():
 		return ObstacleUnknown
 	case a.Find(func(v *Server) bool { return s.Config.Member(v.ID) && !sure(v) }) != nil:
+		if a.mayBeFormerLeader(s) {
+			return ObstacleUnknown // a doubtful vote may count for it; see raft.Config.Reelect
+		}
 		return VotesInDoubt
 	}
 	return NoObstacle
+}
+
+// mayBeFormerLeader reports whether a server may have led the term of its last entry, and not
+// restarted since.
+func (a *Assessment) mayBeFormerLeader(s *Server) bool {
+	if s.Doubtful || s.Last.Term == 0 {
+		return false
+	}
+	if s.Term == s.Last.Term && s.Vote != s.ID {
+		return false
+	}
+
+	// A leader has every entry of its own term.
+	return a.Find(func(other *Server) bool {
+		return other.Last.Term == s.Last.Term && other.Last.Index > s.Last.Index
+	}) == nil
 }
 
 // DisksAllowElection reports whether a server, and enough of the voters that would vote for it, can

@@ -10,7 +10,7 @@ const (
 
 // Explore is the link that Explore starts with.
 const Explore = "sim:?nodes=5&seed=7&store=file&machine=kv&scenario=first&clients=0" +
-	"&at=500000&run=" + exploreRun
+	"&fixes=all&at=500000&run=" + exploreRun
 
 // Is reports whether the value of a link's run parameter is that of the starting run.
 func Is(run string) bool { return run == welcomeRun || run == exploreRun }

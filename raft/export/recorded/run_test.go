@@ -11,9 +11,9 @@ import (
 )
 
 // A recorded run of 0.409 s, seed 5. Its address opens it in the page, too.
-const address = "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first&clients=0&at=409116&run" +
-	"=AQSgAZz8GAAHBpBOAwAKAS_wogQKAAkAAAAAAXgBNxignAEGAAUAAQMBGODUAwMAAQEBiCcCAAgCuJE" +
-	"CAwADAwHg1AMDAAQDAaABGqlXdQAbqqJo9K7u"
+const address = "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first&clients=0&fixes=all&at=" +
+	"409116&run=AQSgAZz8GAAHBpBOAwAKAS_wogQKAAkAAAAAAXgBNxignAEGAAUAAQMBGODUAwMAAQEBi" +
+	"CcCAAgCuJECAwADAwHg1AMDAAQDAaABGqlXdQAbqqJo9K7u"
 
 // TestRecordedRun runs it as far as it was recorded: the same events, and what they break.
 func TestRecordedRun(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
+	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -150,7 +151,7 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 		return exit.Invalid(errors.New("--json and --events cannot be used together"))
 	}
 	if o.faults {
-		o.cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, raft.Time(o.span.Microseconds())*4/5)
+		o.cfg.Nemesis = sim.RandomFaults(raft.Time(o.span.Microseconds()) * 4 / 5)
 	}
 	c, err := o.cluster(spanGiven)
 	if err != nil {
@@ -202,7 +203,8 @@ func (r *simRun) record(target *outfile.Target, address string, play func() erro
 
 	h := r.cluster.Header()
 	if address != "" {
-		h.URI = address // with all that was done, so that the recording can be run again
+		// It has all that was done, so that the recording can be run again.
+		h.URI = simaddress.Typed(address)
 	}
 	if r.recording, err = trace.NewWriter(f, h); err != nil {
 		return err

@@ -5,7 +5,7 @@ import { api, built } from "../../start/ready.js";
 import { fetched } from "../../start/on-demand.js";
 import { args } from "../../commands/intents.js";
 import { ask, board, modes, notice, page, send, toast } from "../../page/page.js";
-import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri } from "../../addresses/uri.js";
+import { editionOf, engineOf, scenarioQuery, sharedQuery, variedUri, withLinkedFixes } from "../../addresses/uri.js";
 import { inspectedQuery } from "../../page/inspecting.js";
 import { sequenceParameters } from "../../page/layout.js";
 import { behindFreezeFrame, untilView } from "../course/freeze-frame.js";
@@ -34,7 +34,7 @@ export async function offer() {
 export async function lead(name, signal) {
 	const query = new URLSearchParams(location.search);
 	const edition = query.get("edition") ?? "";
-	if (await take(name, { at: Number(query.get("at")) || 0, edition, signal })) {
+	if (await take(name, { at: Number(query.get("at")) || 0, edition, link: location.search, signal })) {
 		if (edition && edition !== editionOf(page.mode.tour?.uri ?? "")) toast.say(OTHERWISE, 12000);
 		return true;
 	}
@@ -57,11 +57,13 @@ async function named(name, edition) {
 	return earlier ?? found;
 }
 
-/** take begins a scenario, at its first caption or a moment; false if there is none such. */
-export async function take(name, { at = 0, edition = "", search = location.search, signal }) {
+/** take begins a scenario, at its first caption or a moment; false if there is none such. link is
+ * the query that has led to the scenario, if any. */
+export async function take(name, { at = 0, edition = "", link = "", search = location.search, signal }) {
 	const [found] = await Promise.all([named(name, edition), loadCard()]);
 	if (!found || signal.aborted) return false;
-	return behindFreezeFrame(() => open({ ...found, uri: variedUri(found.uri, search), opening: true }, at));
+	const uri = variedUri(withLinkedFixes(found, link), search);
+	return behindFreezeFrame(() => open({ ...found, uri, opening: true }, at));
 }
 
 // Opens the run of a lesson. Its card waits until the stage has reached the moment that it describes.
