@@ -17,28 +17,33 @@ func parseSettings(path string, text []byte) (map[string]setting, error) {
 	if err := checkSpaces(path, text); err != nil {
 		return nil, err
 	}
-	if line := secondDocument(text); line > 0 {
-		return nil, fmt.Errorf("--config %s: line %d starts a second YAML document, but a "+
-			"settings file has only one: remove that line, or split the file", path, line)
-	}
 
 	// Empty documents may come before or after the one with the settings.
 	decoder := yaml.NewDecoder(bytes.NewReader(text))
 	decoder.SetStrict(true)
+	line := secondDocument(text)
 	var settings map[string]setting
 	for {
 		var document map[string]setting
-		switch err := decoder.Decode(&document); {
-		case errors.Is(err, io.EOF):
+		err := decoder.Decode(&document)
+		if errors.Is(err, io.EOF) {
 			return settings, nil
+		}
+
+		hasMore := len(settings) > 0 && (err != nil || len(document) > 0)
+		if hasMore && line > 0 {
+			return nil, fmt.Errorf("--config %s: line %d starts a second YAML document, but a "+
+				"settings file has only one: remove that line, or split the file", path, line)
+		}
+
+		switch {
 		case err != nil:
 			return nil, fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
 				path, err)
-		case len(document) == 0:
-		case settings != nil: // its marker follows one of YAML's Unicode line breaks
+		case hasMore: // its marker follows one of YAML's Unicode line breaks
 			return nil, fmt.Errorf("--config %s has a second YAML document: remove the --- "+
 				"before it, or split the file", path)
-		default:
+		case len(document) > 0:
 			settings = document
 		}
 	}

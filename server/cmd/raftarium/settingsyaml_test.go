@@ -21,6 +21,7 @@ func TestASettingsFileHasOneDocument(t *testing.T) {
 		"nodes: 3\n...\nseed: 2\n":             "line 2 starts a second",
 		"nodes: 3\n---\n\n--- {seed: 2}\n":     "line 4 starts a second",
 		"nodes: 3\u2028---\u2028seed: 2\u2028": "a second YAML document",
+		"```yaml\n---\nnodes: 3\n```\n":        "it must have lines such as",
 		"{nodes: 3}\nseed: 2\n":                "it must have lines such as",
 	} {
 		if _, err := parseSettings("f", []byte(text)); err == nil ||
