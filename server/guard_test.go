@@ -49,7 +49,7 @@ func TestFaultsAreCheckedBeforeTheyAreLetIn(t *testing.T) {
 	for body, want := range map[string]int{
 		`{"from":[2],"to":[3]}`: 200, `{}`: 200, `{"to":[1]}`: 400, `{"to":[9]}`: 400,
 		`{"two":[2]}`: 400,
-		`[`:           400, ``: 400, `{"to":"` + strings.Repeat("x", 1<<17) + `"}`: 400,
+		`[`:           400, ``: 400, `{"to":"` + strings.Repeat("x", 1<<17) + `"}`: 413,
 	} {
 		if a := c.ask(1, "POST", "/v1/admin/cut", body, auth...); a.status != want {
 			t.Errorf("cut %.40s: %d, not %d: %s", body, a.status, want, a.body)

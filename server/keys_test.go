@@ -212,7 +212,7 @@ func TestNoWriteRouteIgnoresWhatItDoesNotUnderstand(t *testing.T) {
 		refused(target+"?a=1;b=2", body, "malformed")
 		if strings.HasPrefix(body, "{") {
 			refused(target, `{"dryRun":true,`+body[1:], "unknown field")
-			refused(target, body+"}", "invalid")
+			refused(target, body+"}", "JSON")
 		}
 		refused(target+"?ifValue=second", body, "is not supported here")
 		refused(target, body, "is not supported here", "If-None-Match", "*")

@@ -15,8 +15,8 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// strictly rejects unknown fields. Duplicate fields, invalid UTF-8 and trailing data are errors by
-// default. A name in another letter case is the same field, as it is for encoding/json.
+// strictly rejects unknown fields. Duplicate fields and invalid UTF-8 are errors by default.
+// A name in another letter case is the same field, as it is for encoding/json.
 var strictly = json.JoinOptions(json.RejectUnknownMembers(true),
 	json.MatchCaseInsensitiveNames(true), jsonv1.MatchCaseSensitiveDelimiter(true))
 
@@ -35,8 +35,12 @@ func DecodeJSON(text []byte, v any) error {
 		return errors.New("it is not a JSON object")
 	}
 
-	if err := json.Unmarshal(text, v, strictly); err != nil {
+	d := jsontext.NewDecoder(bytes.NewBuffer(text))
+	if err := json.UnmarshalDecode(d, v, strictly); err != nil {
 		return describe(err)
+	}
+	if len(bytes.TrimSpace(text[d.InputOffset():])) > 0 {
+		return errors.New("there is more text after the JSON value")
 	}
 	return checkNulls(text)
 }

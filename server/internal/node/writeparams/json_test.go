@@ -11,8 +11,9 @@ func TestJSONThatIsNotFullyUnderstoodIsRejected(t *testing.T) {
 	for text, says := range map[string]string{
 		``:                                       "empty",
 		`null`:                                   "not a JSON object",
-		`{"writes":[]}}`:                         "invalid JSON at byte 13",
-		`{"writes":[]} {"ttl":"1s"}`:             "invalid JSON at byte 14",
+		`{"writes":[]}}`:                         "more text after",
+		`{"writes":[]} {"ttl":"1s"}`:             "more text after",
+		`{"writes":[],}`:                         "invalid JSON at byte",
 		`{"dryRun":true}`:                        `unknown field "dryRun"`,
 		`{"writes":[{"if_absent":true}]}`:        `unknown field "if_absent" in /writes/0`,
 		`{"writes":[],"writes":[]}`:              `"writes" is given twice`,
