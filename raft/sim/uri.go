@@ -112,7 +112,11 @@ func (c *Config) set(key, value string) error {
 	case "faultsUntil":
 		return c.setFaultsUntil(value)
 	case "seed":
-		n, err := strconv.ParseUint(value, 0, 64)
+		base := 0 // allows 0x and underscores
+		if strings.Trim(value, "0123456789") == "" {
+			base = 10 // a leading zero does not mean octal
+		}
+		n, err := strconv.ParseUint(value, base, 64)
 		if err != nil {
 			return say.Errorf("sim: seed=%q is no number of 64 bits", clip(value))
 		}
