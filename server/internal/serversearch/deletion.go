@@ -65,7 +65,8 @@ type linkInfo struct {
 	isDeleted bool
 }
 
-// deleteFiles removes the data directory of a running server.
+// deleteFiles deletes the data directory of a running server. Its files stay readable until the
+// server stops, as a real server's memory mappings do.
 func (c *cluster) deleteFiles(n *node) {
 	c.actionf("delete the data directory of %v", n.id)
 	c.count("deleted directories", 1)
@@ -73,11 +74,8 @@ func (c *cluster) deleteFiles(n *node) {
 
 	p := n.process.Load()
 	p.deletion.mu.Lock()
+	defer p.deletion.mu.Unlock()
 	p.deletion.isDeleted = true
-	p.deletion.mu.Unlock()
-	for _, name := range p.disk.Names() {
-		p.disk.SetBytes(name, nil)
-	}
 }
 
 // deleteOneDirectory deletes the files of a minority, and then follows the manual. Meanwhile a

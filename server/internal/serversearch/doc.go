@@ -29,7 +29,7 @@
 //
 // The directories of running servers are deleted too (deletion.go). A write must then succeed only
 // if a quorum has its files. If a majority has lost them, a backup must have every acknowledged
-// write. Unlike a real server, a server here cannot read its deleted snapshots.
+// write.
 //
 // A restore may be interrupted at any call to the file system, also when it is repeated
 // (restore.go). Unless it has finished, the commands and servers must refuse what it leaves. A
