@@ -2,6 +2,7 @@ package scene
 
 import (
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -132,7 +133,14 @@ func (b *pen) labelWidth(from, to raft.Index, d density) float32 {
 	}
 
 	characters := digitCount(to)
-	if d == tight {
+	if omitted := float32(narration.OmittedDigits(from, to)); omitted > 0 {
+		const ellipsis = 2 // it is wider than a digit
+		characters -= omitted
+		if from < to {
+			characters += characters + 1
+		}
+		characters += ellipsis
+	} else if d == tight {
 		characters++
 	} else if from < to {
 		characters += digitCount(from) + 1

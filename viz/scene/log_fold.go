@@ -127,6 +127,9 @@ func (b *pen) writeEllipsis(r rect, ink theme.Color) {
 // whether the range fits.
 func (b *pen) writeRange(r rect, ink theme.Color, from, to raft.Index) bool {
 	text, _ := b.fit(2*r.hw-4, theme.TextSmall, false, b.say.Range(from, to))
+	if text == "" && narration.OmittedDigits(from, to) > 0 {
+		text, _ = b.fit(2*r.hw-4, theme.TextSmall, false, b.say.ShortSpan(from, to))
+	}
 	if text != "" {
 		b.writeIn(r, theme.TextSmall, ink, text)
 		return true

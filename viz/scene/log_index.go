@@ -20,7 +20,7 @@ func (b *pen) indexArea(r rect) rect {
 // committed entry, and a person icon for an entry that the visitor wrote.
 func (b *pen) labelEntry(r rect, c cell) {
 	line := b.indexArea(r)
-	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.Span(c.index, c.index))
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.ShortSpan(c.index, c.index))
 	if !b.say.Annotated && !c.matters {
 		text = ""
 	}
@@ -45,7 +45,7 @@ func (b *pen) labelEntry(r rect, c cell) {
 // labelFold writes the index range of a fold above it, such as "4–11", and reports whether it fits.
 func (b *pen) labelFold(r rect, from, to raft.Index) bool {
 	line := b.indexArea(r)
-	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.Span(from, to))
+	text, size := b.fit(2*r.hw-1, theme.TextSmall, false, b.say.ShortSpan(from, to))
 	if text == "" || r.hw < thinFold {
 		return false
 	}
@@ -69,7 +69,7 @@ func (b *pen) drawRuler() {
 		for c := range w.n {
 			r := b.columnRect(0, c)
 			from, to := w.indexes(c)
-			text, size := b.fit(2*r.hw+8, theme.TextSmall, false, b.say.Span(from, to))
+			text, size := b.fit(2*r.hw+8, theme.TextSmall, false, b.say.ShortSpan(from, to))
 			areaOf := func(text string) rect {
 				return rect{r.x, y, b.width(text, size, false)/2 + padding, 6}
 			}

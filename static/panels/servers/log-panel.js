@@ -13,11 +13,13 @@ const MARKS = ["data-term", "data-lap", "data-committed", "data-applied", "data-
 const NARROWEST = 47; // CSS pixels of a column: "x = 12" fits
 const LETTER = 6.2;   // and of a character in a cell
 const MOST = 40;      // columns
+const LONG = 1e7;     // an index from which on only the last digits fit above a column
 const MANY = 5;       // nodes; with more the rows are lower
 
 /** windowOf is which indexes are shown when there is room for `room` columns. */
-export function windowOf({ from, to, commit, last = to }, room) {
+export function windowOf({ from, to, commit, fixed, last = to }, room) {
 	if (to - from < room) return [from, to];
+	if (fixed) return [from, from + room - 1];
 	const ahead = Math.ceil(room / 3);
 	const end = Math.max(from + room - 1, Math.min(to, last, commit + ahead));
 	return [end - room + 1, end];
@@ -28,6 +30,7 @@ class LogPanel extends Panel {
 	#letters = 6; // that fit into a cell
 	#width = 0;   // of all columns
 	#count = 0;
+	#skipped = 0; // the indexes before the map's start
 	#total = 16;
 	#view = null;
 	#what = "";
@@ -109,8 +112,7 @@ class LogPanel extends Panel {
 		const labels = pool(this.find(".indexes"), columns, () => document.createElement("span"));
 		for (let i = 0; i < columns; i++) {
 			const index = from + i;
-			const said = log.rows.length > 0 && index > 0 && (index < 1e4 || index % 2 === 0);
-			setText(labels[i], said ? String(index) : "");
+			setText(labels[i], log.rows.length > 0 ? indexText(index) : "");
 		}
 	}
 
@@ -165,13 +167,14 @@ class LogPanel extends Panel {
 
 	// The map is a scroll bar, for a log that is longer than the window.
 	#map(log, from, to, columns) {
-		const total = this.#total = Math.max(columns, log.last);
+		const skipped = this.#skipped = Math.max(0, Math.min(skippedByMap(log) - columns, from - 1));
+		const total = this.#total = Math.max(columns, log.last - skipped);
 		const { style } = this.find(".window");
-		style.left = 100 * Math.max(0, from - 1) / total + "%";
-		style.width = Math.max(1.5, 100 * (Math.min(to, total) - Math.max(1, from) + 1) / total) + "%";
+		style.left = 100 * Math.max(0, from - 1 - skipped) / total + "%";
+		style.width = Math.max(1.5, 100 * (Math.min(to, skipped + total) - Math.max(1, from) + 1) / total) + "%";
 		const map = this.find(".map");
 		setAttr(map, "data-whole", log.last <= columns);
-		setAttr(map, "aria-valuemax", total);
+		setAttr(map, "aria-valuemax", skipped + total);
 		setAttr(map, "aria-valuenow", Math.max(1, from));
 		setAttr(map, "aria-valuetext", this.#what
 			+ (log.fixed ? "" : ", follows the commit line"));
@@ -182,13 +185,13 @@ class LogPanel extends Panel {
 		const go = from => this.intent("log", { from: Math.max(1, Math.round(from)) });
 		const seek = e => {
 			const r = map.getBoundingClientRect();
-			go(this.#total * (e.clientX - r.left) / r.width - this.#room / 2);
+			go(this.#skipped + this.#total * (e.clientX - r.left) / r.width - this.#room / 2);
 		};
 		onSlide(map, seek);
 		map.addEventListener("keydown", e => {
 			const [from] = windowOf(this.#view.log, this.#room);
 			const to = { ArrowLeft: from - 1, ArrowRight: from + 1, PageUp: from - this.#room,
-				PageDown: from + this.#room, Home: 1 }[e.key];
+				PageDown: from + this.#room, Home: this.#skipped + 1 }[e.key];
 			if (to === undefined && e.key !== "End") return;
 			e.preventDefault();
 			if (e.key === "End") this.intent("log", { from: 0 });
@@ -213,6 +216,27 @@ class LogPanel extends Panel {
 		return `Entry ${i} of ${term === "0" ? "an unknown term" : `term ${term}`}: `
 			+ marks.filter(Boolean).join(", ");
 	}
+}
+
+/**
+ * indexText returns the label of a column. The header has the leading digits of a long index.
+ * @param {number} index
+ * @returns {string}
+ */
+function indexText(index) {
+	if (index >= LONG) return "…" + String(index).slice(-3);
+	return index > 0 && (index < 1e4 || index % 2 === 0) ? String(index) : "";
+}
+
+/**
+ * skippedByMap returns the end of the shortest snapshot, if that is so long that the entries after it
+ * would get no room on the map. That is so after a restore.
+ * @param {{rows: {base: number}[]}} log
+ * @returns {number}
+ */
+function skippedByMap({ rows }) {
+	const bases = rows.map(row => row.base).filter(base => base >= LONG);
+	return bases.length > 0 ? Math.min(...bases) : 0;
 }
 
 function newCell() {

@@ -9,6 +9,7 @@ import { opaque } from "../../text/opaque.js";
 
 const NAME = 96;  // CSS pixels of a variable's name
 const WIDE = 82;   // and of any other column, at least
+const DIGIT = 9.5; // and of a digit in an index, with its share of the spaces
 const SERVER = 64; // and of a server's name
 const STATES = { probe: "probing", replicate: "streaming", snapshot: "snapshot" };
 
@@ -119,10 +120,16 @@ class NodeTable extends Panel {
 		}).observe(this);
 	}
 
+	// A column is wide enough for the longest index, which has 14 or 15 digits after a restore.
+	#columnWidth() {
+		const last = Math.max(0, ...this.#view.nodes.map(n => n.lastIndex ?? 0));
+		return Math.max(WIDE, DIGIT * String(last).length + 16);
+	}
+
 	// Upright is a column for each node, while there is room for them.
 	#upright() {
 		if (!this.#view) return true;
-		const fits = NAME + WIDE * this.#view.nodes.length <= this.#width;
+		const fits = NAME + this.#columnWidth() * this.#view.nodes.length <= this.#width;
 		return this.#turned ?? fits;
 	}
 
@@ -163,7 +170,7 @@ class NodeTable extends Panel {
 
 	// Columns that do not fit continue below, where the style sheet repeats the servers' names.
 	#wrapColumns(rows, nodes) {
-		const columns = Math.max(1, Math.floor((this.#width - SERVER) / WIDE));
+		const columns = Math.max(1, Math.floor((this.#width - SERVER) / this.#columnWidth()));
 		rows.forEach((row, i) => [...row.children].slice(1).forEach((cell, j) => {
 			cell.style.gridArea = `${Math.floor(j / columns) * rows.length + i + 1} / ${j % columns + 2}`;
 			setAttr(cell, "data-server", i > 0 && j > 0 && j % columns === 0 ? nodes[i - 1].name : null);

@@ -117,6 +117,40 @@ func (w *Words) Span(from, to raft.Index) string {
 	return span
 }
 
+// A log with long indexes, as after a restore, has no room for them above its entries.
+const (
+	firstLongIndex = 10_000_000
+	minKeptDigits  = 3
+)
+
+// ShortSpan is like Span, but omits the leading digits that long indexes share, as in "…010–025".
+func (w *Words) ShortSpan(from, to raft.Index) string {
+	omitted := OmittedDigits(from, to)
+	if omitted == 0 {
+		return w.Span(from, to)
+	}
+
+	last := w.Number(Plain, uint64(to))[omitted:]
+	if from == to {
+		return w.Pair("…", "", last)
+	}
+	return w.Pair(w.Pair("…", "", w.Number(Plain, uint64(from))[omitted:]), "–", last)
+}
+
+// OmittedDigits returns how many leading digits ShortSpan omits from each index.
+func OmittedDigits(from, to raft.Index) (n int) {
+	if from < firstLongIndex {
+		return 0
+	}
+	for kept := 0; from > 0; kept++ {
+		if from == to && kept >= minKeptDigits {
+			n++
+		}
+		from, to = from/10, to/10
+	}
+	return n
+}
+
 // Range is like Span, but writes "entry 5" for a single index, which could be mistaken for a term.
 func (w *Words) Range(from, to raft.Index) string {
 	if from == to {
