@@ -213,6 +213,11 @@ func checkStream(t *testing.T, stream []trace.Event, noticeable bool) ([]trace.V
 	return found, checker.Limits()
 }
 
+func isRestartInDoubt(ev trace.Event) bool {
+	d, ok := ev.Body.(trace.Decided)
+	return ok && d.Note.Kind == raft.NoteDoubtful && ev.ID.Boot > 1
+}
+
 func TestGapsInAHealthyRunAreNoViolations(t *testing.T) {
 	forEachGapSeed(t, func(t *testing.T, seed uint64) {
 		cfg := restartingCluster(seed)
@@ -224,6 +229,9 @@ func TestGapsInAHealthyRunAreNoViolations(t *testing.T) {
 
 		whole, _ := cutGaps(events, nil)
 		found, limits := checkStream(t, whole, false)
+		if slices.ContainsFunc(events, isRestartInDoubt) { // for example, after a failed write
+			limits &^= check.RestartedInDoubt
+		}
 		if len(found) > 0 || (!loseDisks && limits&incomplete != 0) {
 			t.Fatalf("without gaps, the limits are %b, and it reported %v", limits, found)
 		}
