@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/fileowner"
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 )
@@ -51,23 +50,6 @@ func Adopt(dir string, id uuid.UUID, machine string, nodes int) error {
 	}
 	c := cluster{UUID: id, Nodes: nodes, Machine: machine, Store: store.KindFile}
 	return c.write(dir)
-}
-
-// HasAdopted reports whether dir is the data directory of the local cluster with the given UUID.
-func HasAdopted(dir string, id uuid.UUID) bool {
-	settings, _ := readHeld(filepath.Join(dir, "cluster.json"))
-	return settings != nil && settings.UUID == id
-}
-
-// Disown undoes Adopt. It does nothing unless dir belongs to the cluster with the given UUID.
-func Disown(dir string, id uuid.UUID) error {
-	if !HasAdopted(dir, id) {
-		return nil
-	}
-	if err := inuse.Remove(filepath.Join(dir, "cluster.json")); err != nil {
-		return err
-	}
-	return store.OS().SyncDir(dir)
 }
 
 // createStore creates the empty store of a new node.

@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/local/rundir"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/supervisor"
@@ -65,7 +66,7 @@ func holdsLocalCluster(data, firstDir string) bool {
 		return false
 	}
 	record, isUnfinished := unfinished.Find(store.ReadOnly(), firstDir)
-	return !isUnfinished || !supervisor.HasAdopted(data, record.Cluster)
+	return !isUnfinished || !rundir.BelongsTo(data, record.Cluster)
 }
 
 // NewCluster restores the plan into dirs, which become the data directories of servers S1, S2 and
@@ -90,7 +91,7 @@ func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string,
 		return report(t.Cluster)
 	}
 	t.Disown = func(dir string, cluster uuid.UUID) error {
-		return supervisor.Disown(filepath.Join(dir, ".."), cluster)
+		return rundir.Disown(filepath.Join(dir, ".."), cluster)
 	}
 
 	err := plan.Restore(ctx, &t)
