@@ -95,9 +95,13 @@ func (p *Part) bumpedIndex(now time.Time, atLeast uint64) (int64, error) {
 			p.Name, p.Last, room)
 	}
 
-	// If it fits, the elapsed time counts here too, so that the same command gives a new index.
-	requested := last + int64(atLeast)
-	if elapsed := clock - saved; requested+elapsed < MaxBumpedIndex {
+	// If it fits, the elapsed time counts here too, so that the same command gives a new index. It
+	// is measured from the start of the backup's second, so that it also grows during that second.
+	requested, elapsed := last+int64(atLeast), clock-saved
+	if start := indexClock(p.Time); start >= 0 {
+		elapsed = max(clock-start, 0)
+	}
+	if requested+elapsed < MaxBumpedIndex {
 		requested += elapsed
 	}
 	return max(index, requested), nil

@@ -41,7 +41,8 @@ func TestTheIndexOfARestoredGroup(t *testing.T) {
 	}{
 		"the default":            {4, hourAgo, today, 0, todayIndex, ""},
 		"a small bump":           {4, hourAgo, today, 1, todayIndex, ""},
-		"a large bump":           {4, hourAgo, today, 5e14, 5e14 + 4 + hour, ""},
+		"a large bump":           {4, hourAgo, today, 5e14, 5e14 + 4 + hour + 1e6, ""},
+		"just after the backup":  {4, today, today.Add(time.Millisecond), 5e14, 5e14 + 4 + 1000, ""},
 		"a restored cluster":     {todayIndex - 2*hour, hourAgo, today, 0, todayIndex, ""},
 		"ahead of the clock":     {5e14, hourAgo, today, 0, todayIndex + 469e12, ""},
 		"close to the limit":     {9999e11, hourAgo, today, 0, 9999e11 + 1 + hour, ""},
