@@ -44,7 +44,7 @@ func (g *Gate) updateView() {
 		}
 	}
 	if !g.waiting() && g.isMissingData() {
-		v.waitText = DescribeMissingData(g.id, g.settings.Marker)
+		v.waitText = DescribeMissingData(g.id, g.settings.Dir, g.settings.Marker)
 	}
 	if g.hasData() {
 		v.Record.Members = members

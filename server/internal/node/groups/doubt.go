@@ -70,7 +70,7 @@ func (g *group) logEmptyStart() {
 	n := &g.cfg.Node
 	id, voters := n.Raft.ID, n.Raft.Members
 	if g.marker != "" {
-		n.Log.Warn(founders.DescribeMissingData(id, g.marker), "dir", n.Dir)
+		n.Log.Warn(founders.DescribeMissingData(id, n.Dir, g.marker))
 		return
 	}
 
