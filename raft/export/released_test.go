@@ -7,7 +7,8 @@ import (
 )
 
 // Release 0.12 wrote the recordings in testdata/0.12 with "raftarium sim --out", and exported two
-// of them as the tests in recorded/0.12. Each of these runs has other events with the fixes on.
+// of them as the tests in internal/recorded012. Each of these runs has other events with the
+// fixes on.
 func TestRecordingsOfRelease012AreExportedWithTheirSettings(t *testing.T) {
 	for name, address := range map[string]string{
 		"faults": "&fixes=none&faultsUntil=1600000",
