@@ -22,7 +22,8 @@ type deletion struct {
 }
 
 // learnDeletion records on a leader whether the sender of a reply has reported a deleted log. Only
-// a restart ends that state, so a delayed reply from before the deletion does not.
+// a restart of the sender clears the record, because a reply from before the deletion may arrive
+// late.
 func (n *Node) learnDeletion(p *progress, m *Message) {
 	if p.boot != m.FromBoot {
 		p.logDeleted = false

@@ -203,7 +203,8 @@ func (c *Checker) ownEvent(n *node, ev *trace.Event) {
 	if ev.ID.Boot < n.boot {
 		return
 	}
-	// On Raftarium's own servers, a gap that may hide the first words clears n.starting.
+	// On Raftarium's own servers, n.starting is cleared by a gap that may hide the first events
+	// after the start.
 	if n.starting && (n.armed || c.ownServers) {
 		c.firstWords(n, ev.Body)
 	}

@@ -10,7 +10,7 @@ import (
 // if that hub has just started. Such gaps show in the event numbers, which each server counts up
 // from 1 after each start.
 
-// streamPosition is how far the events of one real server have arrived.
+// streamPosition records the last event that has arrived from one real server.
 type streamPosition struct {
 	boot uint32
 	last uint64 // the number of the last event that was seen, or that a key frame includes
@@ -20,9 +20,11 @@ type streamPosition struct {
 
 	ended  bool // it has shut down, or a supervisor has seen it exit
 	silent bool // the hub has lost contact with it
-	// unconfirmed is set from a move of the stream to another hub until the server is heard.
+	// unconfirmed is set when the stream moves to another hub, and cleared by the server's next
+	// event.
 	unconfirmed bool
-	// killed is set from a start that follows no shutdown until the next key frame.
+	// killed is set when the server starts without a preceding shutdown, and cleared by the next
+	// key frame.
 	killed bool
 	// hasCuts is set once a link of the server was cut by a command.
 	hasCuts bool
@@ -104,8 +106,8 @@ func (p *streamPosition) moveTo(boot uint32, last uint64) {
 
 // skips reports whether events are missing after a position, up to the given number.
 func (c *Coverage) skips(p *streamPosition, upTo uint64) bool {
-	// A hub drops a LinkSet event that repeats another report, and thereby its number. A server
-	// has two directions to each of the others.
+	// A hub drops a LinkSet event that repeats another report, so its number is skipped. A server
+	// can report two links, one in each direction, for each other server.
 	var repeatedReports uint64
 	if p.hasCuts {
 		repeatedReports = 2 * uint64(len(c.servers)-1)

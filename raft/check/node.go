@@ -27,7 +27,8 @@ type node struct {
 
 	// These are used only for Raftarium's real servers.
 	lostVote lostLog // the term or vote that it came back without, until its first words
-	// goneIfForgot becomes gone if its first words are that it may have lost its term and vote.
+	// goneIfForgot replaces gone if the server reports at its start that it may have lost its term
+	// and vote.
 	goneIfForgot raft.Term
 	floor        savedFloor
 	stopped      bool // its last event is a shutdown

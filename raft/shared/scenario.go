@@ -66,9 +66,10 @@ func (q *query) scenarioLink(name string) (l Link, err error) {
 	return l, nil
 }
 
-// withLinkedFixes gives a scenario's address the fixes that the link names. A share link, which has
-// an edition, names none only if it is from release 0.12 or earlier. The address then names none
-// either, as in that release. withLinkedFixes in static/addresses/uri.js does the same.
+// withLinkedFixes copies the parameter "fixes" from a link to a scenario's address. A share link,
+// which has an edition, lacks that parameter only if it is from release 0.12 or earlier. The
+// parameter is then omitted from the address too, as in that release. withLinkedFixes in
+// static/addresses/uri.js does the same.
 func (q *query) withLinkedFixes(address string) string {
 	fixes := q.value("fixes")
 	if fixes == "" && q.value("edition") == "" {

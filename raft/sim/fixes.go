@@ -31,8 +31,9 @@ func (c *Config) fixes() fixSet {
 		r.Caution != 0}
 }
 
-// drawsFixes reports whether Seed and Reach decide the fixes. A report of a failure names its
-// reach, and must keep its run. Without a reach, a swarm has the same fixes as any other run.
+// drawsFixes reports whether the fixes are chosen at random from Seed and Reach. The report of a
+// failed run includes those two values, and must still reproduce the run. If Reach is 0, a swarm
+// has the same fixes as any other run.
 func (c *Config) drawsFixes() bool { return c.Scenario == "swarm" && c.Reach > 0 }
 
 // setFixes turns the given fixes on, and the others off.

@@ -125,7 +125,8 @@ type findings struct {
 	behind int
 
 	first, last raft.Time // of the events
-	// shortfall is why a property was checked less than in a complete recording of the same kind.
+	// shortfall is the reason that a property was checked less thoroughly than it would be in a
+	// complete recording of the same kind.
 	shortfall string
 	// earlier holds the violations that the cluster's hub had found before the recording began.
 	earlier      []trace.Violation

@@ -1,7 +1,7 @@
 package main
 
-// This file keeps apart the ways in which a request to a cluster can end, for scripts that act on
-// the exit status.
+// This file maps the outcomes of a request to distinct exit statuses, so that scripts can act on
+// them.
 
 import (
 	"fmt"

@@ -1,6 +1,7 @@
 package main
 
-// This file has what the commands that write an output file share. Package outfile has the rules.
+// This file has the code that is shared by the commands that write an output file. Package outfile
+// has the rules.
 
 import (
 	"io/fs"

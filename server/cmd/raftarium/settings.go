@@ -109,8 +109,8 @@ const itemSeparator = "\x00"
 // String returns the setting as it is written on the command line, with commas between its items.
 func (s setting) String() string { return strings.ReplaceAll(string(s), itemSeparator, ",") }
 
-// valuesFor returns the values with which the setting sets a flag. A flag whose values may contain
-// commas is set once for each item.
+// valuesFor converts the setting to values for a flag. If those values may contain commas, each
+// item of a YAML list is a separate value.
 func (s setting) valuesFor(f *pflag.Flag) []string {
 	if f.Value.Type() == "stringArray" {
 		return strings.Split(string(s), itemSeparator)

@@ -203,7 +203,7 @@ func (r *simRun) record(target *outfile.Target, address string, play func() erro
 
 	h := r.cluster.Header()
 	if address != "" {
-		// It has all that was done, so that the recording can be run again.
+		// The address includes every command, so that the recording can be run again.
 		h.URI = simaddress.Typed(address)
 	}
 	if r.recording, err = trace.NewWriter(f, h); err != nil {

@@ -146,7 +146,8 @@ func help(cmd *cobra.Command, args []string) error {
 }
 
 // plainBooleans makes the help of all commands show a boolean flag as --name. pflag adds
-// "[=true|false]" to a flag whose value has the method IsBoolFlag, which the wrapper hides.
+// "[=true|false]" if a flag's value has the method IsBoolFlag, so each value is wrapped to hide
+// that method.
 func plainBooleans(root *cobra.Command) {
 	printUsage := root.UsageFunc()
 	root.SetUsageFunc(func(cmd *cobra.Command) error {

@@ -26,7 +26,7 @@ type replica struct {
 	incoming []byte             // the received part of a snapshot
 	syncing  bool               // see syncMembers
 
-	// answers has the reply to each request. A write has an entry from the time it is proposed.
+	// answers has the reply to each request. A pending write has the zero value.
 	answers map[raft.Ref]trace.Answered
 }
 

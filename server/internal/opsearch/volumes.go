@@ -126,8 +126,9 @@ func (c *cluster) advises(words string) bool {
 	return false
 }
 
-// checkMarkers checks that a new leader of the first group has not been elected with an empty log
-// by a server that has a marker, or by the initial voters of a cluster that has committed entries.
+// checkMarkers checks a leader of the first group that was elected with an empty log. No server
+// with a marker may have voted for it. If the cluster has committed entries, its initial voters
+// must not have elected that leader.
 func (r *replica) checkMarkers() {
 	if r.group > 0 || r.status.Last.Index > 1 || !r.Start.Markers || !r.runsOnlyCurrent() {
 		return

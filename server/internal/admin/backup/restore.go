@@ -34,9 +34,10 @@ type Target struct {
 	Disown func(dir string, cluster uuid.UUID) error
 }
 
-// Restore creates the data directories of a new cluster with all groups of the plan. They must pass
-// CheckDir. If Restore fails or ctx is cancelled, it removes everything that it has created. If the
-// process dies, no server starts on what is left, and Restore can be repeated.
+// Restore creates the data directories of a new cluster that has every group in the plan. The
+// directories must pass CheckDir. If Restore fails or ctx is cancelled, it removes everything that
+// it has created. If the process dies, no server starts on what is left, and Restore can be
+// repeated.
 //
 // The restore has succeeded if the error is an *unfinished.LeftoverError.
 func (plan *Plan) Restore(ctx context.Context, t *Target) error {

@@ -71,8 +71,8 @@ func holdsLocalCluster(data, firstDir string) bool {
 
 // NewCluster restores the plan into dirs, which become the data directories of servers S1, S2 and
 // so on in a cluster with a new UUID. It passes that UUID to report just before the restore takes
-// effect, so that no cluster is created of which the operator was not told. See backup.Plan.Restore
-// for the errors.
+// effect, so that the operator learns the UUID of every cluster that is created. See
+// backup.Plan.Restore for the errors.
 func NewCluster(ctx context.Context, plan *backup.Plan, dirs []string,
 	report func(uuid.UUID) error) error {
 	t := backup.Target{Cluster: uuid.New(), Dirs: dirs, FS: testhook.RestoreFS()}

@@ -58,13 +58,12 @@ func (g *Gate) isMissingData() bool { return g.settings.Marker != "" && !g.hasDa
 // how the wait ends.
 //
 // All servers without a volume must stop before any volume is mounted. Otherwise they would elect
-// the first server that has its volume again, and that server may lack acknowledged writes.
+// the first server that gets its volume back, and that server may lack acknowledged writes.
 func DescribeMissingData(id raft.NodeID, dir, marker string) string {
-	return fmt.Sprintf("%v has had data, but its data directory %s is empty. It waits for a "+
-		"member that has the data, and does not start an empty cluster. If volumes are not "+
-		"mounted, first stop every server that lacks its volume. Then mount a server's volume "+
-		"only if 'raftarium doctor DIR' calls its empty directory unused, and start the servers. "+
-		"If the data is lost, restore a backup. To start over without the data, stop all "+
-		"servers, delete %s and the other servers' has-data files, and start the servers again",
-		id, dir, marker)
+	return fmt.Sprintf("%v has stored data before, but its data directory %s is empty. It waits "+
+		"for a member that has the data, and will not start an empty cluster. If volumes are not "+
+		"mounted: stop every server that lacks its volume, and then follow the advice of "+
+		"'raftarium doctor DIR' for each. If the data is lost: restore a backup. To start over "+
+		"without the data: stop all servers, delete %s and the other servers' has-data files, "+
+		"and start the servers again", id, dir, marker)
 }

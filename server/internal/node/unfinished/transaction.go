@@ -121,8 +121,8 @@ func (t *Transaction) Begin(cluster uuid.UUID, groups []string) error {
 	return nil
 }
 
-// mark makes the directory's identity durably that of an unfinished restore. If it is that already,
-// mark needs no free disk space.
+// mark durably replaces the directory's identity with that of an unfinished restore. If the
+// directory is already marked, it needs no free disk space.
 func (d *directory) mark() (err error) {
 	if _, _, err = store.ReadIdentity(d.path, d.fs); errors.Is(err, store.ErrUnfinished) {
 		err = d.fs.SyncDir(d.path) // the process that wrote it may have been killed before this

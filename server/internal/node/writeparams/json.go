@@ -25,8 +25,8 @@ var strictly = json.JoinOptions(json.RejectUnknownMembers(true),
 // write unconditional, the key permanent, or the transfer one to any server.
 var neverNull = []string{"ifValue", "ifValueBase64", "ifAbsent", "ttl", "node"}
 
-// DecodeJSON decodes a JSON object into the struct that v points to. It returns an error unless it
-// has understood all of text.
+// DecodeJSON decodes a JSON object into the struct that v points to. It returns an error if any
+// part of text is unknown or invalid.
 func DecodeJSON(text []byte, v any) error {
 	switch start := bytes.TrimSpace(text); {
 	case len(start) == 0:

@@ -13,10 +13,10 @@ import (
 
 // This file prevents a client from sending requests to the wrong cluster. The first status response
 // pins the cluster's UUID. The client then sends no request until each of the other seeds (the
-// addresses passed to New) has confirmed the UUID, has failed, or has timed out (agreement.go).
-// A seed that may belong to another cluster never times out (unconfirmed.go).
-// From then on every request carries the UUID in a header, and a server of another cluster rejects
-// the request.
+// addresses passed to New) has confirmed the UUID, has failed, or has timed out (agreement.go). The
+// pool does not skip a silent seed that may belong to another cluster (unconfirmed.go). From then
+// on every request carries the UUID in a header, and a server of another cluster rejects the
+// request.
 //
 // Servers of releases 0.1 and 0.2 ignore that header, so the client checks the UUID in their
 // status response instead. It does so before each plain HTTP request that may write, after each
