@@ -192,13 +192,14 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 // ownEvent checks an event that a server has reported about itself. It skips the checks that need
 // state which is not known.
 func (c *Checker) ownEvent(n *node, ev *trace.Event) {
+	c.trackDoubt(n, n.term)
 	if b, ok := ev.Body.(trace.Started); ok {
 		c.started(n, ev.ID.Boot, &b)
 		return
 	}
 	if ev.ID.Boot > n.boot { // its start was not told
 		*n = node{id: n.id, boot: ev.ID.Boot, deaf: max(n.deaf, n.term), gone: n.gone,
-			floor: n.floor, startUnseen: true}
+			doubtedUntil: n.doubtedUntil, floor: n.floor, startUnseen: true}
 	}
 	if ev.ID.Boot < n.boot {
 		return

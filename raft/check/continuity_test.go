@@ -40,6 +40,32 @@ func startedWith(term raft.Term, vote raft.NodeID, last raft.Index) trace.Starte
 	return s
 }
 
+// A hub that starts on an emptied server gets the other servers' older events, but not the vote
+// that its own server has lost.
+func TestAVoteThatWasLostWithTheDataIsNotMissingFromAnElection(t *testing.T) {
+	follows := note(raft.Note{Kind: raft.NoteBecameFollower, Term: 1, Peer: 1})
+	inDoubt := note(raft.Note{Kind: raft.NoteDoubtful, Why: raft.WhyForgot})
+	trusted := note(raft.Note{Kind: raft.NoteTrusted})
+	elect := func(s *story) *story {
+		return s.tell(1, trace.Missed{Why: trace.WhySampled}, startedWith(0, 0, 0), candidate(1),
+			saved(1, 1, 0, 0), leader(1))
+	}
+	followers := func(s *story, events ...trace.Body) *story { return s.tell(2, events...).tell(3, events...) }
+
+	for name, test := range map[string]struct {
+		story    *story
+		isBroken bool
+	}{
+		"voters in doubt":             {followers(elect(three()), inDoubt, follows), false},
+		"voters that have recovered":  {elect(followers(three(), inDoubt, follows, trusted)), false},
+		"voters that have their data": {followers(elect(three()), follows), true},
+	} {
+		if found, _ := test.story.judgeWith(realHeader); (len(found) > 0) != test.isBroken {
+			t.Errorf("%s: the checker reports %q", name, found)
+		}
+	}
+}
+
 func TestWhatMakesTheStreamOfRealServersIncomplete(t *testing.T) {
 	const hub, otherHub = 100, 200
 	begun := func() *story { return led().hubSends(hub) }

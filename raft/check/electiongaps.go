@@ -80,13 +80,23 @@ func (c *Checker) awaitVoters(e election) {
 
 // settleElections counts the votes of postponed elections. A server counts as not having voted for
 // the leader only when its own events prove it: it has voted for another server, has moved to a
-// later term, or already follows a leader in that term.
+// later term, or already follows a leader in that term. The last two prove nothing if the server
+// may have lost its vote together with its data.
 func (c *Checker) settleElections() {
 	for i := range c.elections {
 		e := &c.elections[i]
 		c.countVotes(e, func(m *node) (vote, bool) {
 			v, known := m.recordedVote(e.term)
-			return v, known && (v.candidate != 0 || m.term > e.term || m.followed == e.term)
+			movedOn := m.term > e.term || m.followed == e.term
+			mayHaveLostVote := c.ownServers && (m.doubtful || e.term <= m.doubtedUntil)
+			return v, known && (v.candidate != 0 || (movedOn && !mayHaveLostVote))
 		})
+	}
+}
+
+// trackDoubt records that a real server has reached a term, if that server is still in doubt.
+func (c *Checker) trackDoubt(n *node, term raft.Term) {
+	if c.ownServers && n.doubtful {
+		n.doubtedUntil = max(n.doubtedUntil, term)
 	}
 }

@@ -112,6 +112,7 @@ func (c *Checker) keyFrame(s *trace.State) {
 			c.orderedFrom = c.now + reorderFor
 		}
 		c.openGap()
+		c.trackDoubt(n, f.Term)
 		c.resumeElections(n, f)
 		if c.ownServers {
 			c.floorAtKeyFrame(n, f)
@@ -130,7 +131,8 @@ func (c *Checker) resume(n *node, f *trace.NodeState) {
 		role: f.Role, term: f.Term, commit: f.Commit, applied: f.Applied,
 		snapshot: f.Snapshot.Index, log: nodeLog{base: f.Log.Base, runs: slices.Clone(f.Log.Runs)},
 		savedTerm: f.SavedTerm, savedVote: f.SavedVote, savedBy: c.at,
-		doubtful: f.Doubtful, needed: true, echoesLost: true, floor: n.floor}
+		doubtful: f.Doubtful, needed: true, echoesLost: true, floor: n.floor,
+		doubtedUntil: n.doubtedUntil}
 	n.durable = min(f.SavedLast.Index, n.log.last().Index)
 	n.durableUnsure = !n.log.agrees(f.SavedLast.Index, f.SavedLast.Term)
 	config := f.Config

@@ -30,6 +30,9 @@ type node struct {
 	// goneIfForgot replaces gone if the server reports at its start that it may have lost its term
 	// and vote.
 	goneIfForgot raft.Term
+	// doubtedUntil is the last term in which the server was in doubt. It may have voted in such a
+	// term before it lost its data, at a time that the events do not cover.
+	doubtedUntil raft.Term
 	floor        savedFloor
 	stopped      bool // its last event is a shutdown
 	startUnseen  bool // the start of this incarnation fell into a gap that is still open

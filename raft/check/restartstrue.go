@@ -20,7 +20,7 @@ func (c *Checker) started(n *node, boot uint32, s *trace.Started) {
 		savedTerm: s.Term, savedVote: s.Vote, savedBy: c.at, applied: s.Snapshot.Index,
 		snapshot: s.Snapshot.Index, starting: true,
 		doubtful: n.doubtful, harm: n.harm, drift: n.drift,
-		gone: n.gone}
+		gone: n.gone, doubtedUntil: n.doubtedUntil}
 	c.diskReplaced(n, &fresh)
 	if c.lostLastEvents(n, s) {
 		c.openGap()
