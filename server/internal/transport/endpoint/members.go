@@ -48,7 +48,10 @@ type server struct {
 	enforces bool   // its last response had wire.HeaderCluster, so it also checks that header
 	opaque   bool   // something else answers for /v1/status, and no response names a cluster
 	slow     bool   // its last failed probe timed out
-	listed   bool   // a server has named this seed as a member; see unconfirmed.go
+
+	id raft.NodeID // that a seed has reported; see unconfirmed.go
+
+	listed bool // a server has named this seed as a member; see unconfirmed.go
 }
 
 // Addresses returns the seeds, followed by the addresses of the other members.

@@ -5,7 +5,8 @@ package endpoint
 // respond if the right servers are slow. A pool therefore stops waiting for a silent seed only if:
 //
 //   - a server that has responded lists that address as one of its members, or
-//   - more seeds have responded than are silent and unlisted, or
+//   - more distinct servers have responded than there are silent and unlisted seeds, so that a hung
+//     tunnel or the address of a removed server does not stop every client, or
 //   - Options.Cluster names the cluster.
 //
 // A seed that refuses the connection, or fails at once in another way, is not silent. Waiting for
@@ -21,6 +22,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -47,21 +49,21 @@ func (p *Pool) unconfirmed() *UnconfirmedError {
 		return nil
 	}
 
-	responded := 0
+	responded := map[raft.NodeID]bool{}
 	var silent []string
 	for _, seed := range p.seeds {
 		s := p.servers[seed]
 		isProbedAgain := s.polling && p.failedEarlier(seed)
 		switch {
 		case s.cluster != "":
-			responded++
+			responded[s.id] = true
 		case s.listed:
 		case s.failed.IsZero(), s.slow, isProbedAgain:
 			silent = append(silent, seed)
 		}
 	}
 
-	if len(silent) == 0 || responded > len(silent) {
+	if len(silent) == 0 || len(responded) > len(silent) {
 		return nil
 	}
 	return &UnconfirmedError{Cluster: p.id, Source: p.source, Silent: silent}
@@ -92,12 +94,17 @@ func (p *Pool) awaitConfirmation(ctx context.Context) {
 	}
 }
 
-// markListedSeeds records which seeds are members according to the status from addr.
+// markListedSeeds records the ID in the status from addr, and which seeds that status lists as
+// members.
 func (p *Pool) markListedSeeds(addr string, st *wire.Metadata) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.agreed {
 		return
+	}
+
+	if s := p.servers[addr]; s != nil {
+		s.id = st.ID
 	}
 
 	// A loopback address of a server that is reached through a tunnel is not one of this machine.

@@ -49,6 +49,7 @@ func TestASilentSeedIsSkippedOnlyIfTheClusterIsConfirmed(t *testing.T) {
 		"localhost:7001": withMembers("c", "127.0.0.1:7001", "127.0.0.1:7002"),
 		"localhost:9001": withMembers("c", "127.0.0.1:7001", "127.0.0.1:7002"), // a tunnel
 		"down:1":         {},
+		"alias1:1":       status(knownUUID, 1),
 	}
 	for seeds, confirmed := range map[string]bool{
 		"s1:1 s2:1":                     true,
@@ -61,6 +62,7 @@ func TestASilentSeedIsSkippedOnlyIfTheClusterIsConfirmed(t *testing.T) {
 		"s3:1 s2:1 other:1":             false,
 		"other:1 s2:1 down:1":           false,
 		"tunnel1:1 tunnel3:1":           false,
+		"tunnel1:1 alias1:1 tunnel3:1":  false,
 		"localhost:7001 127.0.0.2:7002": false,
 		"localhost:9001 127.0.0.1:7002": false,
 	} {
