@@ -2,6 +2,7 @@ package export
 
 import (
 	"io"
+	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/say"
@@ -10,6 +11,9 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
+
+// scriptName is the name under which an exported script is parsed, to check it.
+const scriptName = "script"
 
 func writeScenario(w io.Writer, r *Recording) error {
 	k, end, err := r.again()
@@ -22,7 +26,9 @@ func writeScenario(w io.Writer, r *Recording) error {
 	text := k.Text(titleOf(&r.header, &end), "")
 	played, err := play(text, &end)
 	if err != nil {
-		return say.Errorf("the run does not fit into a script, so export it as a Go test: %w", err)
+		// The parser names a file, which does not exist here.
+		why := strings.TrimPrefix(err.Error(), scriptName+".txt: ")
+		return say.Errorf("the run does not fit into a script, so export it as a Go test: %s", why)
 	}
 	_, err = io.WriteString(w, comparison(&played, &end)+text)
 	return err
@@ -51,7 +57,7 @@ func comparison(played, recorded *tally) string {
 
 // play runs a script up to where a recording ends.
 func play(text string, end *tally) (t tally, err error) {
-	s, err := scenario.Parse("script", text)
+	s, err := scenario.Parse(scriptName, text)
 	if err != nil {
 		return t, err
 	}
