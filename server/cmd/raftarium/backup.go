@@ -112,10 +112,10 @@ func (o *backupOptions) save(ctx context.Context, out io.Writer, path string) er
 	if o.json {
 		report := reportOf(path, groups)
 		report.Bytes = size
-		return printJSON(out, report)
+		return afterWriting(path, printJSON(out, report))
 	}
 	_, err = fmt.Fprintf(out, "%s has %s: %s\n", path, o.scope(groups), humanize.Bytes(size))
-	return err
+	return afterWriting(path, err)
 }
 
 // scope describes which groups a backup contains, for the summary line.

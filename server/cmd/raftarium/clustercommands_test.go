@@ -146,7 +146,7 @@ func mockCluster(t *testing.T, identity func() string, carriedOut *atomic.Int32)
 // failureStatus returns the exit status of a command line whose request is not carried out.
 func failureStatus(line string) int {
 	switch strings.Fields(line)[0] {
-	case "get", "put", "cas", "del", "renew", "append", "read", "lock":
+	case "get", "put", "cas", "del", "renew", "append", "read", "lock", "list", "watch":
 		return exit.NotDone
 	}
 	return exit.Failed

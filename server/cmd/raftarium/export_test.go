@@ -119,7 +119,7 @@ func TestExportTellsWhatIsWrong(t *testing.T) {
 func foreignRun(t *testing.T, dir string) string {
 	t.Helper()
 	cfg := sim.DefaultConfig()
-	cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, 2*raft.Second)
+	cfg.Nemesis = sim.AllFaults(200*raft.Millisecond, 2*raft.Second) // unlike sim.RandomFaults
 	r, _ := played(t, cfg, 2*raft.Second)
 	path := filepath.Join(dir, "accidents")
 	write(t, path, r.binary.Bytes())

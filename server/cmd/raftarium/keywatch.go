@@ -34,7 +34,8 @@ func watchCommand() *cobra.Command {
 			"for a put, the value. Ambiguous text is quoted. With --prefix, KEY is a prefix; "+
 			"omit it to watch all keys.", "The command fails over to another server when one "+
 			"fails. The exit status is 1 if no server still retains the requested changes, as "+
-			"after a restore, or if --from is beyond the end of the log.",
+			"after a restore, or if --from is beyond the end of the log. It is 5 after any other "+
+			"failure.",
 			"If the cluster is unavailable for more than a few seconds, the command says so on "+
 				"standard error and keeps trying. To resume later, save the index together with "+
 				"the cluster's UUID, which 'raftarium status' and 'raftarium list --json' print. "+
@@ -70,7 +71,7 @@ func watchCommand() *cobra.Command {
 	cmd.Flags().BoolVar(&prefix, "prefix", false, "watch all keys that start with KEY")
 	cmd.Flags().Uint64Var(&from, "from", 0, "start with the changes at this `index` of the log, "+
 		"instead of the next change")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 // quietFailover is how long a watch may be without a server before the command reports it.
@@ -90,13 +91,16 @@ func (a *connection) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 	defer outages.Stop()
 	for change, err := range c.Watch(endpoint.WithObserver(ctx, outages), opt) {
 		var compacted *client.CompactedError
+		var refused *client.RefusedError
 		switch {
 		case ctx.Err() != nil:
 			return nil
 		case errors.As(err, &compacted):
-			return fmt.Errorf("%s: the changes at index %d are no longer retained, only those "+
+			return exit.No("%s: the changes at index %d are no longer retained, only those "+
 				"from index %d on; read the keys again with 'raftarium list --json', and watch "+
 				"from the index after its own", what, compacted.From, compacted.First)
+		case errors.As(err, &refused) && refused.Why == "futureIndex":
+			return exit.No("%w", a.explainError(what, err))
 		case err != nil:
 			return a.explainError(what, err)
 		}

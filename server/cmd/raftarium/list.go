@@ -35,7 +35,7 @@ func listCommand() *cobra.Command {
 			"Keys and values that contain quotes, backslashes or unprintable characters are "+
 			"quoted as in Go; 'raftarium get' prints a value unchanged.",
 			"A long list is read in pages of up to 1000 keys, so it is not a snapshot of one "+
-				"moment. --timeout applies to each page.", jsonTTLHelp, kvHelp),
+				"moment. --timeout applies to each page.", jsonTTLHelp, readFailureHelp, kvHelp),
 		Example: `  raftarium list
   raftarium list users/ --values
   raftarium list users/ --limit 10 --json`,
@@ -55,7 +55,7 @@ func listCommand() *cobra.Command {
 	f.Uint32Var(&o.limit, "limit", 0, "print at most this `number` of keys; 0 prints all")
 	f.BoolVar(&o.stale, "stale", false, "read from one server without a quorum; the result may "+
 		"be out of date")
-	return cmd
+	return reserveStatusOne(cmd)
 }
 
 // list prints the keys page by page. JSON output is streamed as well, so memory use is bounded by

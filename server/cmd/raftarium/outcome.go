@@ -34,6 +34,16 @@ func reserveStatusOne(cmd *cobra.Command) *cobra.Command {
 	return cmd
 }
 
+// afterWriting adds the status exit.Unreported to the error from printing a command's summary, once
+// the command has written the file at path. It returns nil for nil.
+func afterWriting(path string, printErr error) error {
+	if printErr == nil {
+		return nil
+	}
+	return exit.Error{Status: exit.Unreported, Err: fmt.Errorf("%s was written, but printing the "+
+		"summary failed: %w", path, printErr)}
+}
+
 // printCommitted prints the result of a change that the cluster has committed: the value result
 // with --json, and otherwise the line text. If that fails, the error has the status
 // exit.Unreported, so that a script does not repeat the change.

@@ -29,6 +29,7 @@ func checkStatuses(t *testing.T, s *served) {
 		"cas outcome w x":                  exit.Failed,
 		"cas --absent outcome x":           exit.Failed,
 		"renew none":                       exit.Failed,
+		"watch outcome --from 99999999":    exit.Failed,
 		"renew outcome":                    exit.NotDone, // it has no TTL
 		"read 1":                           exit.NotDone, // this is no ledger
 		"get outcome --group none":         exit.NotDone,
@@ -52,6 +53,7 @@ func checkStatuses(t *testing.T, s *served) {
 		{"del outcome --if-value x", exit.Unreported},
 		{"del --prefix outcome", exit.Unreported},
 		{"get outcome", exit.Failed},
+		{"backup " + filepath.Join(t.TempDir(), "backup"), exit.Unreported},
 	} {
 		err := s.command(t.Context(), fullDisk{}, nil, strings.Fields(c.line)...)
 		if exit.Status(err) != c.want {
@@ -75,12 +77,22 @@ func silentAddress(t *testing.T) string {
 func TestNoAnswerIsNotANo(t *testing.T) {
 	flags := []string{"--endpoints", silentAddress(t), "--timeout", "20ms"}
 	for _, line := range []string{"get k", "put k v", "cas k a b", "del k", "del --all", "renew k",
-		"append x", "read 1", "read 1 --follow", "lock k --wait 0 -- go"} {
+		"append x", "read 1", "read 1 --follow", "lock k --wait 0 -- go", "watch k", "list"} {
 		name, rest, _ := strings.Cut(line, " ")
 		_, status, err := call(append(append([]string{name}, flags...), strings.Fields(rest)...)...)
 		if status != exit.NotDone {
 			t.Errorf("%s: status %d: %v", line, status, err)
 		}
+	}
+}
+
+func TestARecordingWithoutItsSummaryIsNotCalledAFailure(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "run.raftrace")
+	root := command()
+	root.SetOut(fullDisk{})
+	root.SetArgs([]string{"sim", "--for", "1s", "--out", path})
+	if err := root.Execute(); exit.Status(err) != exit.Unreported {
+		t.Errorf("status %d: %v", exit.Status(err), err)
 	}
 }
 

@@ -174,7 +174,12 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 	if err != nil {
 		return err
 	}
-	return o.report(w, r.result(o, time.Since(began)))
+
+	err = o.report(w, r.result(o, time.Since(began)))
+	if printErr := w.Flush(); printErr != nil && o.out.Path != "" && len(r.violations) == 0 {
+		return afterWriting(o.out.Path, printErr)
+	}
+	return err
 }
 
 // simRun drives a cluster and folds what happens.
