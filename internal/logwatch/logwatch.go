@@ -78,13 +78,13 @@ func (w *Watch) SetTail(path string, file io.ReaderAt) {
 }
 
 // Deleted reports whether the segment that is being written had a link when it was opened, and has
-// lost it. It calls fstat, until it has returned true once.
+// lost it. It asks the operating system, until it has returned true once.
 func (w *Watch) Deleted() bool {
 	if w.deleted.Load() {
 		return true
 	}
 	t := w.tail.Load()
-	if t == nil || !w.active.Load() {
+	if t == nil || !w.active.Load() || isSurelyLinked(t.file) {
 		return false
 	}
 
