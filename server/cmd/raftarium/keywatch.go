@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -99,7 +100,7 @@ func (a *connection) watchKeys(cmd *cobra.Command, opt client.WatchOptions,
 			return exit.No("%s: the changes at index %d are no longer retained, only those "+
 				"from index %d on; read the keys again with 'raftarium list --json', and watch "+
 				"from the index after its own", what, compacted.From, compacted.First)
-		case errors.As(err, &refused) && refused.Why == "futureIndex":
+		case errors.As(err, &refused) && refused.Why == errcode.FutureIndex:
 			return exit.No("%w", a.explainError(what, err))
 		case err != nil:
 			return a.explainError(what, err)

@@ -171,8 +171,10 @@ func (o *serveOptions) run(out io.Writer) error {
 	if err != nil {
 		return err
 	}
-	if err := unfinished.Check(store.ReadOnly(), o.data); o.data != "" && err != nil {
-		return err
+	if o.data != "" {
+		if err := unfinished.Check(store.ReadOnly(), o.data); err != nil {
+			return err
+		}
 	}
 	if o.store == "file" {
 		if err := o.checkData(&cfg); err != nil {

@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/watch"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
@@ -114,9 +115,6 @@ func (s *Service) awaitCommitted(ctx context.Context) (raft.Index, error) {
 	return at.Index, err
 }
 
-// whyFutureIndex is the reason in the error for a watch from beyond the end of the log.
-const whyFutureIndex = "futureIndex"
-
 // checkResume returns nil if this server has applied all entries before the index from. The first
 // line of a watch reports from-1 as its position, so the watch must not start earlier.
 //
@@ -134,7 +132,8 @@ func (s *Service) checkResume(ctx context.Context, from raft.Index) error {
 	if err != nil || from-1 <= committed {
 		return err
 	}
-	return &respond.Problem{Status: http.StatusConflict, Code: whyFutureIndex, Index: committed,
+	return &respond.Problem{Status: http.StatusConflict, Code: errcode.FutureIndex,
+		Index: committed,
 		Text: fmt.Sprintf("a watch cannot start at index %d, because the log is committed only up "+
 			"to index %d; the index may be from another cluster or group, or from before a "+
 			"restore. Read the keys again, and watch from the index after that read", from,

@@ -13,6 +13,7 @@ const (
 	UnknownGroup     = "unknownGroup"     // the cluster has no such Raft group
 	UnknownOperation = "unknownOperation" // the server is too old for an encoded command
 	NoTTL            = "noTTL"            // the key to renew has no TTL
+	FutureIndex      = "futureIndex"      // a watch starts beyond the end of the log
 	HandlerFailed    = "handlerFailed"    // a handler failed, and may have had an effect
 	HostNotAllowed   = "hostNotAllowed"   // the server does not know the name in the Host header
 	GroupsPending    = "groupsPending"    // a membership change is not complete in every group
