@@ -130,13 +130,13 @@ func (s *stopper) await(ctx context.Context, finished <-chan struct{}, expired b
 func (s *stopper) result(ctx context.Context, first, finished bool) error {
 	switch handlers := s.interrupted.Load(); {
 	case first && handlers != nil && finished:
-		return errors.Join(gaveUpError(ctx, *handlers), s.err)
+		return errors.Join(timeoutError(ctx, *handlers), s.err)
 	case first && handlers != nil && s.stage.Load().own:
-		return gaveUpError(ctx, *handlers) // they have left no time for the server's own work
+		return timeoutError(ctx, *handlers) // they have left no time for the server's own work
 	case finished:
 		return s.err
 	}
-	return gaveUpError(ctx, s.pending())
+	return timeoutError(ctx, s.pending())
 }
 
 // pending describes what the shutdown is waiting for.
@@ -152,6 +152,6 @@ func (s *stopper) pending() []string {
 	return []string{"a request, or a handler or listener that has called Shutdown"}
 }
 
-func gaveUpError(ctx context.Context, pending []string) error {
+func timeoutError(ctx context.Context, pending []string) error {
 	return fmt.Errorf("gave up waiting for %s: %w", strings.Join(pending, " and "), ctx.Err())
 }

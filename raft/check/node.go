@@ -26,7 +26,9 @@ type node struct {
 	harm      harm
 
 	// These are used only for Raftarium's real servers.
-	lostVote lostLog // the term or vote that it came back without, until its first words
+	// lostVote describes a term or vote that was lost in a restart. It is reported as a violation
+	// unless the server declares the loss at its start.
+	lostVote lostLog
 	// goneIfForgot replaces gone if the server reports at its start that it may have lost its term
 	// and vote.
 	goneIfForgot raft.Term

@@ -12,7 +12,8 @@ import (
 // server may have truncated its log for a new leader, so a shorter log alone proves nothing. Some
 // entries, however, can never be truncated.
 
-// savedFloor is a lower bound on what a server has saved. It stays valid when events are missing.
+// savedFloor is a lower bound on a server's persisted term and log. Unlike the checker's copy of
+// that log, it stays valid across a gap in the server's events.
 type savedFloor struct {
 	// The server has saved the log of the leader of term, up to index.
 	term  raft.Term

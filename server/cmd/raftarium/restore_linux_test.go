@@ -32,8 +32,8 @@ func restoreProcess(t *testing.T, data string) (*exec.Cmd, []string) {
 	return cmd, dirs
 }
 
-// startStalledRestore starts a restore that writes all its files, but cannot finish because nobody
-// reads its output.
+// startStalledRestore starts a restore that writes all its files, and then blocks because its
+// standard output is a full pipe.
 func startStalledRestore(t *testing.T, data string) (*exec.Cmd, []string) {
 	t.Helper()
 	reader, writer, err := os.Pipe()

@@ -137,7 +137,8 @@ func (w *Words) ShortSpan(from, to raft.Index) string {
 	return w.Pair(w.Pair("…", "", w.Number(Plain, uint64(from))[omitted:]), "–", last)
 }
 
-// OmittedDigits returns how many leading digits ShortSpan omits from each index.
+// OmittedDigits returns how many leading digits a label replaces with "…" in the log indexes from
+// and to. It counts only digits that both share, and returns 0 below firstLongIndex.
 func OmittedDigits(from, to raft.Index) (n int) {
 	if from < firstLongIndex {
 		return 0

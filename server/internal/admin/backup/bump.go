@@ -27,11 +27,14 @@ import (
 const MaxBumpedIndex = 1_000_000_000_000_000
 
 const (
-	// indexEpoch is 2026-01-01 00:00 UTC, in Unix microseconds. It must never change.
+	// indexEpoch is the time that corresponds to log index 0: 2026-01-01 00:00 UTC, in Unix
+	// microseconds. It must never change, or restores by different releases could reuse indexes.
 	indexEpoch = 1_767_225_600_000_000
-	// leadStep is the unit of a group's lead over the clock. The clock needs 11.6 days for it.
+	// leadStep is the multiple to which a group's lead over the clock is rounded up. It equals 11.6
+	// days of microseconds.
 	leadStep = 1_000_000_000_000
-	// maxClockSkew is how far the clock may be behind the time at which the data was saved.
+	// maxClockSkew is how far a backup's timestamp may be ahead of this machine's clock. Beyond
+	// that, a restore fails unless --bump-index is set.
 	maxClockSkew = time.Hour
 )
 
@@ -95,8 +98,9 @@ func (p *Part) bumpedIndex(now time.Time, atLeast uint64) (int64, error) {
 			p.Name, p.Last, room)
 	}
 
-	// If it fits, the elapsed time counts here too, so that the same command gives a new index. It
-	// is measured from the start of the backup's second, so that it also grows during that second.
+	// Add the microseconds since the backup, unless that would reach MaxBumpedIndex, so that two
+	// restores with the same --bump-index get different indexes. They are counted from the backup's
+	// rounded-down time, so that this also holds within a second of the backup.
 	requested, elapsed := last+int64(atLeast), clock-saved
 	if start := indexClock(p.Time); start >= 0 {
 		elapsed = max(clock-start, 0)
@@ -107,7 +111,7 @@ func (p *Part) bumpedIndex(now time.Time, atLeast uint64) (int64, error) {
 	return max(index, requested), nil
 }
 
-// indexClock returns the index that belongs to a time. It is negative before indexEpoch.
+// indexClock converts a time to a log index. It is negative before indexEpoch.
 func indexClock(t time.Time) int64 { return t.UnixMicro() - indexEpoch }
 
 func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04 MST") }

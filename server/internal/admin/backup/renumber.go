@@ -57,12 +57,12 @@ func replaceStart(crc uint32, oldStart, newStart []byte, restSize uint64) uint32
 
 // renumber returns the next entries of the backup as they follow g.last in the new log.
 func (g *groupWriter) renumber(es []raft.Entry) []raft.Entry {
-	gap, pos := g.part.renumbering(), g.last.Pos
+	renumbering, pos := g.part.renumbering(), g.last.Pos
 	moved := make([]raft.Entry, len(es))
 	for i, e := range es {
-		e.Index, e.Pos = gap.Index(e.Index), pos
+		e.Index, e.Pos = renumbering.Index(e.Index), pos
 		if e.Kind == raft.EntryCommand {
-			e.Data = gap.Command(e.Data)
+			e.Data = renumbering.Command(e.Data)
 		}
 		moved[i] = e
 		pos += uint64(len(e.Data))

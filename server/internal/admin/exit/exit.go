@@ -68,7 +68,7 @@ func No(format string, a ...any) error {
 	return Error{Status: Failed, Err: fmt.Errorf(format, a...)}
 }
 
-// OrNotDone gives the status NotDone to an error that has no status yet. It returns nil for nil.
+// OrNotDone wraps err with the exit status NotDone, unless err is nil or already has a status.
 func OrNotDone(err error) error {
 	if _, hasStatus := errors.AsType[Error](err); err == nil || hasStatus {
 		return err

@@ -57,8 +57,8 @@ func (g *Gate) isMissingData() bool { return g.settings.Marker != "" && !g.hasDa
 // DescribeMissingData explains why a server with a data marker and an empty directory waits, and
 // how the wait ends.
 //
-// All servers without a volume must stop before any volume is mounted. Otherwise they would elect
-// the first server that gets its volume back, and that server may lack acknowledged writes.
+// The text tells the operator to stop all empty servers before mounting any volume. Empty servers
+// vote for any member with data, so they could elect one that lacks acknowledged writes.
 func DescribeMissingData(id raft.NodeID, dir, marker string) string {
 	return fmt.Sprintf("%v has stored data before, but its data directory %s is empty. It waits "+
 		"for a member that has the data, and will not start an empty cluster. If volumes are not "+

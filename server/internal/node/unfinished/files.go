@@ -1,6 +1,6 @@
 package unfinished
 
-// This file knows the files that a restore writes. It moves and removes only those.
+// This file lists the files that a restore writes. A restore moves and removes only those.
 
 import (
 	"errors"
@@ -41,8 +41,9 @@ func Owns(name string) bool {
 	return slices.Contains(slices.Concat(marks, storeFiles, rootFiles, storeFolders), name)
 }
 
-// StoreDir returns where a restore writes the store of a group. The first group's store cannot be
-// opened in the marked data directory, so it is written beside the others, and moved at the end.
+// StoreDir returns where a restore writes the store of a group. The first group's store belongs in
+// dir itself, but no store opens there until the restore has finished. It is therefore written to a
+// subdirectory like the other groups, and Transaction.Commit moves it into dir.
 func StoreDir(dir, group string) string { return filepath.Join(dir, catalog.Folder, group) }
 
 func (d *directory) file(name string) string { return filepath.Join(d.path, name) }
@@ -112,7 +113,8 @@ func (d *directory) removeData() error {
 	return d.removeDurably(slices.Concat(storeFiles, rootFiles)...)
 }
 
-// removeGroup removes a group's store and its initial configuration.
+// removeGroup deletes the store directory of a Raft group, and the JSON file with its initial
+// configuration.
 func (d *directory) removeGroup(group string) error {
 	dir := StoreDir(d.path, group)
 	if err := d.removeStoreFolders(dir); err != nil {

@@ -67,7 +67,8 @@ func refusal(fsys store.FS, dir string, r Record) error {
 	err := fmt.Errorf("%s %w, and cannot be used: unless that 'raftarium restore' is still "+
 		"running, repeat it with the same directories", dir, store.ErrUnfinished)
 
-	// If the restore was killed in its last steps, only its first directory has the outcome.
+	// If dir already has its real identity, the restore was killed during or after Commit. Only the
+	// identity in the restore's first directory shows whether it finished.
 	if _, _, ownErr := store.ReadIdentity(dir, fsys); ownErr != nil {
 		return err
 	}

@@ -49,9 +49,9 @@ type server struct {
 	opaque   bool   // something else answers for /v1/status, and no response names a cluster
 	slow     bool   // its last failed probe timed out
 
-	id raft.NodeID // that a seed has reported; see unconfirmed.go
-
-	listed bool // a server has named this seed as a member; see unconfirmed.go
+	// These are set only for seed addresses; see unconfirmed.go.
+	id     raft.NodeID // the server ID in its status response
+	listed bool        // a status response lists this address as a member
 }
 
 // Addresses returns the seeds, followed by the addresses of the other members.

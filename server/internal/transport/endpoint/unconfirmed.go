@@ -42,8 +42,9 @@ func (e *UnconfirmedError) Error() string {
 		e.Source, e.Cluster)
 }
 
-// unconfirmed returns an error if the pool must keep waiting for silent seeds, and otherwise nil.
-// The caller must hold p.mu.
+// unconfirmed returns an error if seed addresses that have not responded may belong to a different
+// cluster than those that have. The pool sends no request until it returns nil. The caller must
+// hold p.mu.
 func (p *Pool) unconfirmed() *UnconfirmedError {
 	if p.agreed || p.conflict != nil || p.id == "" || p.restricted() {
 		return nil
@@ -139,8 +140,8 @@ func sameAddress(a, b string) bool {
 	return normalize(a) == normalize(b)
 }
 
-// isSlow reports whether a probe that has failed after the given time may have met a slow server.
-// A proxy that gives up on such a server may return any error, or close the connection.
+// isSlow reports whether a probe may have failed because the server is slow. took is the probe's
+// duration. A proxy whose upstream request times out may return any error, or close the connection.
 func isSlow(err error, took time.Duration) bool {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return op.Timeout()
