@@ -66,10 +66,14 @@ type Config struct {
 	// run the built-in Machine, never a registered one.
 	Groups []string
 
-	// Token is what clients send for administration and faults, and for all requests if the server
-	// does not listen on loopback. Without a token only the members' secret allows that.
-	Token        string
-	RequireToken bool     // clients need a token even if the server listens on loopback
+	// Token is what clients must send with every request, except for health checks. Only a server
+	// on loopback may have none. It then serves all users of its machine, and administration needs
+	// the members' secret.
+	Token string
+	// TokenOptional lets the users of this machine read, write and take backups without the token.
+	// It has no effect unless the server listens on loopback.
+	TokenOptional bool
+
 	AllowFaults  bool     // cuts and forced elections may be asked for
 	Cut          wire.Cut // the links that are cut from the first message on; needs AllowFaults
 	TLS          TLSFiles // encrypts all connections; all servers of the cluster need it, or none
@@ -259,9 +263,6 @@ func (c *Config) validate() error {
 	if !address.Loopback(c.Listen) && c.Token == "" && c.TokenFile == "" {
 		return fmt.Errorf("%s can be reached from other machines, so clients need a token, but "+
 			"Token is not set", c.Listen)
-	}
-	if c.RequireToken && c.Token == "" && c.TokenFile == "" {
-		return errors.New("RequireToken is true, but neither Token nor TokenFile is set")
 	}
 	if c.Cut.OrNil() != nil && !c.AllowFaults {
 		return errors.New("Cut is set, but AllowFaults is false")

@@ -128,7 +128,7 @@ func New(cfg Config) (*Server, error) {
 			c.AllowHosts...), Origins: c.AllowOrigins, Token: s.credentials.Token.Current(),
 			Secret: s.credentials.Secret.Current(), Credentials: s.credentials,
 			Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert,
-			RequireToken: c.RequireToken},
+			TokenOptional: c.TokenOptional},
 		StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
 		AllowFaults: c.AllowFaults, Build: c.Build, Callbacks: s.callbacks,
 		Handlers: map[string]func(context.Context, []byte) ([]byte, error){}}
@@ -180,9 +180,10 @@ func (s *Server) Handle(name string, h Handler) error {
 	})
 }
 
-// Mount serves another pattern of http.ServeMux on the server's port, behind its Guard. The handler
-// itself must check what clients without a token may do. If it has a method Serves, like that of
-// package static, that reports which requests are for public files, see Guard.Public.
+// Mount serves another pattern of http.ServeMux on the server's port. The Guard checks the Host and
+// Origin headers, and authorizes the viewers of a hub. To require the token for any other handler,
+// wrap it in Guard().Client. If h has a method Serves, like that of package static, that reports
+// which requests are for public files, see Guard.Public.
 //
 // If it has a method OfGroup(name string) http.Handler, that returns what serves the pattern for
 // another Raft group.

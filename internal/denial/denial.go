@@ -11,13 +11,15 @@ import "strings"
 const (
 	// NoToken is sent to a viewer that presented no token.
 	NoToken = "a token is needed to watch this cluster"
+	// NoKey replaces NoToken if the program has printed URLs with keys.
+	NoKey = "a link with a key is needed to watch this cluster"
 	// BadToken is sent to a viewer whose token is not accepted, also in the middle of a stream.
 	BadToken = "the token is wrong or has been revoked"
 )
 
 // Is reports whether the text of an End frame is a denial. Reconnecting to the same server with the
 // same token would not help.
-func Is(why string) bool { return why == NoToken || why == BadToken }
+func Is(why string) bool { return why == NoToken || why == NoKey || why == BadToken }
 
 // NeedsControl reports whether the reason why a viewer may only watch (trace.Header.Why) says that
 // no token would help, because commands are possible only through 'raftarium attach

@@ -77,6 +77,8 @@ type Cluster struct {
 	title string
 	hub   *hub.Hub
 
+	hasToken bool // Config.Token has returned a token for this cluster's product
+
 	ctx    context.Context
 	cancel context.CancelFunc
 	wait   sync.WaitGroup
@@ -100,8 +102,8 @@ type Cluster struct {
 	terminal     terminal
 }
 
-// ServeHTTP streams the cluster's events to a browser client over a websocket. It does not
-// authenticate the client.
+// ServeHTTP streams the cluster's events to a browser client over a websocket. Unless Serve has
+// set up the route, only clients on this machine are admitted.
 func (c *Cluster) ServeHTTP(w http.ResponseWriter, r *http.Request) { c.hub.ServeHTTP(w, r) }
 
 // Close disconnects all browser clients, stops polling and waits for outstanding requests to

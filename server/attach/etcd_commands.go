@@ -5,13 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
@@ -23,22 +23,13 @@ const (
 		"change this cluster"
 )
 
-// operatorKey is the context key that marks a request as coming from the operator, the user who
-// started raftarium.
-type operatorKey struct{}
-
-// asOperator marks a request as coming from the operator, the only user who may send commands.
-func asOperator(r *http.Request) *http.Request {
-	return r.WithContext(context.WithValue(r.Context(), operatorKey{}, true))
-}
-
 // mayAct returns the reason why a browser client may not send commands, or "" if it may.
 func (c *Cluster) mayAct(v hub.Visitor) string {
-	switch {
+	switch viewer := authz.NewViewer(nil, v.Request, v.Token); {
 	case c.capabilities() == 0:
 		return whyReadOnly
-	case v.Request.Context().Value(operatorKey{}) == nil:
-		return whyNotOperator
+	case !viewer.MayControl():
+		return cmp.Or(viewer.ReadOnlyReason(), whyNotOperator)
 	}
 	return ""
 }

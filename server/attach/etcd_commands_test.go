@@ -55,14 +55,14 @@ func TestTheOperatorChangesTheClusterAndEachChangeIsReported(t *testing.T) {
 }
 
 func TestOnlyTheOperatorMayChangeACluster(t *testing.T) {
-	anybody := httptest.NewRequest("GET", "/v1/watch", nil)
 	for _, test := range []struct {
 		allowed, operator bool
 		want              string
 	}{{false, true, whyReadOnly}, {true, false, whyNotOperator}, {true, true, ""}} {
-		r := anybody
+		r := httptest.NewRequest("GET", "http://127.0.0.1/v1/watch", nil)
+		r.RemoteAddr = "127.0.0.1:1234"
 		if test.operator {
-			r = asOperator(r)
+			r.Header.Set("Origin", "http://127.0.0.1")
 		}
 		c := &Cluster{cfg: Config{AllowAdmin: test.allowed}}
 		if got := c.mayAct(hub.Visitor{Request: r}); got != test.want {

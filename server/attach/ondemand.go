@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
 )
@@ -24,8 +24,8 @@ const (
 // in the UI. It connects to any address that it receives, so it only accepts requests from the
 // operator (the user who started the server).
 type Asked struct {
-	cfg Config // the configuration for every cluster, except for its URLs
-	may func(*http.Request) bool
+	cfg   Config // the configuration for every cluster, except for its URLs
+	guard *server.Guard
 
 	mu       sync.Mutex
 	sessions map[string]*session
@@ -42,16 +42,9 @@ type session struct {
 	idle    *time.Timer // closes the session some time after its last client disconnects
 }
 
-// NewAsked returns a handler with no attached clusters. The may callback reports whether a request
-// is authorized.
-func NewAsked(cfg Config, may func(*http.Request) bool) *Asked {
-	return &Asked{cfg: cfg, may: may, sessions: map[string]*session{}}
-}
-
-// FromOwnPage reports whether a request comes from a browser on the same machine, and from a page
-// that this server served. Such a request is treated as the operator's.
-func FromOwnPage(g *server.Guard, r *http.Request) bool {
-	return g.Near(r) && g.Own(r) && address.Loopback(r.Host)
+// NewAsked returns a handler with no attached clusters, for the port that guard protects.
+func NewAsked(cfg Config, guard *server.Guard) *Asked {
+	return &Asked{cfg: cfg, guard: guard, sessions: map[string]*session{}}
 }
 
 // Close detaches from all clusters and rejects further requests.
@@ -95,10 +88,19 @@ type Standing struct {
 // Standing that describes the result. A GET opens a websocket that streams the cluster's events;
 // for Raftarium, the query parameter group selects the Raft group.
 func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	if !a.may(r) {
+	// Even the operator must be on this machine, because servers on loopback trust their clients.
+	if !authz.Local(r) || !a.guard.Own(r) {
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "only a page that this server gave to a browser on the same machine " +
 				"may ask for other addresses"})
+		return
+	}
+
+	// A websocket presents its key only after it has opened. It can therefore not start a session,
+	// but only join one that an authorized POST has started.
+	isOperator := authz.MayControl(a.guard, r, "")
+	if r.Method == http.MethodPost && !isOperator {
+		respond.WriteProblem(w, errNotOperator)
 		return
 	}
 
@@ -113,7 +115,7 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	cfg.URLs = []string{at}
 
 	key := at + " " + cfg.Fallbacks[at]
-	sess, err := a.acquire(key, &cfg)
+	sess, err := a.acquire(key, &cfg, isOperator)
 	if err == nil {
 		defer a.release(key, sess)
 		select {
@@ -127,18 +129,32 @@ func (a *Asked) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	switch {
 	case r.Method == http.MethodPost:
 		respond.WriteJSON(w, http.StatusOK, diagnose(at, sess, err))
+	case err != nil && !isOperator:
+		respond.WriteProblem(w, errNotOperator)
 	case err != nil:
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusBadGateway, Text: err.Error()})
-	case sess.own != nil:
-		sess.own.Serve(w, r, r.URL.Query().Get("group"))
 	default:
-		sess.cluster.ServeHTTP(w, r)
+		authz.OwnerStream(a.guard, sess).ServeHTTP(w, r)
 	}
 }
 
+// errNotOperator is the response to a client that lacks the owner key.
+var errNotOperator = &respond.Problem{Status: http.StatusUnauthorized,
+	Text: "to attach to other addresses, open the first URL that Raftarium printed when it was " +
+		"started"}
+
+// ServeHTTP streams the events of the session's cluster.
+func (s *session) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if s.own != nil {
+		s.own.Serve(w, r, r.URL.Query().Get("group"))
+		return
+	}
+	s.cluster.ServeHTTP(w, r)
+}
+
 // acquire returns the session for an address and increments its client count. If there is no
-// session yet, it starts attaching in the background.
-func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
+// session yet and mayStart is true, it starts attaching in the background.
+func (a *Asked) acquire(at string, cfg *Config, mayStart bool) (*session, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	s := a.sessions[at]
@@ -149,6 +165,8 @@ func (a *Asked) acquire(at string, cfg *Config) (*session, error) {
 		if s.idle != nil {
 			s.idle.Stop()
 		}
+	case !mayStart:
+		return nil, errNotOperator
 	case len(a.sessions) >= maxSessions:
 		return nil, fmt.Errorf("%d other clusters are shown already; close one of their pages",
 			maxSessions)

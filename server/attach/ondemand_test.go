@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/coder/websocket"
+
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
 // TestWhatStandsAtAnAddressIsKnown checks the diagnosis for various addresses that a user may enter
@@ -31,7 +33,7 @@ func TestWhatStandsAtAnAddressIsKnown(t *testing.T) {
 		t.Cleanup(s.Close)
 		return s.URL
 	}
-	a := NewAsked(Config{}, func(r *http.Request) bool { return r.Header.Get("Origin") != "" })
+	a := NewAsked(Config{}, &authz.Guard{Bind: "127.0.0.1:0"})
 	s := httptest.NewServer(a)
 	defer s.Close()
 	defer a.Close()

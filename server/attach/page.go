@@ -1,9 +1,10 @@
 package attach
 
 import (
-	"net/http"
-
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/web/attachpage"
+	"github.com/raftarium/raftarium/server/internal/web/pagelinks"
 )
 
 // Page is an HTTP server for the UI, which opens on one attached cluster.
@@ -22,25 +23,27 @@ type Access struct {
 // Serve starts serving the UI in the background until Close. It returns an error if it cannot
 // listen on the address.
 func Serve(c *Cluster, to Access) (*Page, error) {
-	s, err := attachpage.Listen(to.Listen, to.AllowHosts, to.AllowOrigins)
+	s, err := attachpage.Listen(attachpage.Config{Address: to.Listen, Hosts: to.AllowHosts,
+		Origins: to.AllowOrigins, HasCredential: c.usesCredential()})
 	if err != nil {
 		return nil, err
 	}
-	p, guard, mux := &Page{server: s}, s.Guard, s.Mux
-	mux.HandleFunc("GET /v1/watch", func(w http.ResponseWriter, r *http.Request) {
-		if FromOwnPage(guard, r) {
-			r = asOperator(r)
-		}
-		c.ServeHTTP(w, r)
-	})
-	p.asked = NewAsked(Config{Build: c.cfg.Build, Log: c.cfg.Log}, func(r *http.Request) bool {
-		return FromOwnPage(guard, r)
-	})
-	mux.Handle("GET /v1/attach", p.asked)
-	mux.Handle("POST /v1/attach", p.asked)
+	p := &Page{server: s, asked: NewAsked(Config{Build: c.cfg.Build, Log: c.cfg.Log}, s.Guard)}
+	s.Mux.Handle("GET /v1/watch", authz.Stream(s.Guard, c))
+	s.Mux.Handle("GET /v1/attach", p.asked)
+	s.Mux.Handle("POST /v1/attach", p.asked)
 	s.Start(c.cfg.Log)
 	return p, nil
 }
+
+// usesCredential reports whether the cluster is polled with a password, a token or a client
+// certificate.
+func (c *Cluster) usesCredential() bool {
+	return c.cfg.User != "" || c.hasToken || tlsconfig.HasCertificate(c.cfg.TLS)
+}
+
+// Links returns the URLs at which browsers can open the UI.
+func (p *Page) Links() pagelinks.Links { return p.server.Links() }
 
 // Addr returns the address on which the server listens.
 func (p *Page) Addr() string { return p.server.Addr() }

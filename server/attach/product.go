@@ -129,6 +129,7 @@ func openProduct(ctx context.Context, cfg Config) (*Cluster, error) {
 		return nil, nil
 	}
 	p.program = newProductClient(p.name, &cfg)
+	p.hasToken = p.name != rqlite.Name && cfg.Token != nil && cfg.Token(p.name) != ""
 
 	all, version, err := p.firstReport(ctx)
 	var names, ids []string

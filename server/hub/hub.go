@@ -101,8 +101,8 @@ type Config struct {
 	Metrics func(context.Context, trace.Member) ([]byte, error)
 
 	// Guard restricts the stream to viewers that may read keys, and ends it when their token is
-	// revoked. Set it to Server.Guard of the server on which the hub is mounted. If it is nil,
-	// everyone who can reach the hub sees the keys and values that clients write.
+	// revoked. If it is nil, a hub that is mounted on a Server uses that server's guard. Any other
+	// hub then serves only clients on its own machine, and no pages of other origins.
 	Guard *server.Guard
 
 	// Act carries out the command of a viewer. The error is shown to the viewer. Nil means that no

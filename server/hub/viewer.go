@@ -70,8 +70,8 @@ type item struct {
 	errand *errand
 }
 
-// ServeHTTP serves the websocket /v1/watch. It checks the viewer's token if Config.Guard is set.
-// The Host and Origin headers must be checked by Guard.Wrap, as they are after Server.Mount.
+// ServeHTTP serves the websocket /v1/watch. It authorizes viewers as Config.Guard describes. The
+// Host and Origin headers must be checked by Guard.Wrap, as they are after Server.Mount.
 func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if !h.enter() {
 		http.Error(w, "the server is shutting down", http.StatusServiceUnavailable)
@@ -92,7 +92,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		v.credit = int64(min(hello.Credit, mostCredit))
 		v.from, v.resumes = hello.Resumes()
 		v.visitor = Visitor{Request: r, Token: hello.Token}
-		return h.authorize(v.visitor)
+		return h.access(v.visitor).Admit()
 	})
 	if err != nil {
 		v.refuse(err)

@@ -281,11 +281,10 @@ func TestAClassIsReachedFromOutside(t *testing.T) {
 	for _, c := range []struct{ bind, named, asked, want string }{
 		{"0.0.0.0:8080", "10.0.0.5", "localhost:8080", "10.0.0.5:8080"},
 		{"0.0.0.0:8080", "10.0.0.5", "10.0.0.5:8080", ""},
-		{"0.0.0.0:8080", "", "localhost:8080", "10.0.0.7:8080"}, // an address of the machine
 		{"10.0.0.9:8080", "", "localhost:8080", "10.0.0.9:8080"},
 		{"127.0.0.1:8080", "school.example", "localhost:8080", ""}, // something stands in front
 	} {
-		f := &front{guard: &server.Guard{Bind: c.bind}, own: []string{"10.0.0.7", "10.1.0.7"}}
+		f := &front{guard: &server.Guard{Bind: c.bind}, super: &Supervisor{}}
 		if c.named != "" {
 			f.guard.Hosts = []string{c.named}
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -127,6 +128,10 @@ func (f *front) rewrite(r *httputil.ProxyRequest) {
 	r.Out.Header.Del("Referer")
 	r.Out.Header.Del("X-Real-Ip")          // as ReverseProxy does with others of this kind
 	r.Out.Header.Del(wire.HeaderForwarded) // for members among themselves
+	if !authz.Local(r.In) {
+		// The node authorizes the viewers of its group, and must not mistake this one for local.
+		r.SetXForwarded()
+	}
 }
 
 // failed answers for a node that did not.

@@ -1,6 +1,7 @@
 package supervisor
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -31,7 +32,6 @@ type front struct {
 	guard *server.Guard
 	http  *http.Server
 	proxy *httputil.ReverseProxy
-	own   []string // addresses of this machine
 
 	accepted *connlimit.Limiter
 	scraping sync.Mutex // held while the nodes are asked for their metrics
@@ -43,7 +43,11 @@ type front struct {
 func newFront(s *Supervisor) (*front, error) {
 	f := &front{super: s, guard: &server.Guard{Bind: s.Addr(), Hosts: s.cfg.AllowHosts,
 		Origins: s.cfg.AllowOrigins, Token: s.cluster.token, Secret: s.cluster.secret,
-		Credentials: s.credentials, Public: static.Serves}, own: ownAddresses()}
+		Credentials: s.credentials, Public: static.Serves}}
+	// The supervisor creates the token itself, so only a read-only token comes from the user.
+	f.guard.Keys = authz.NeedsKeys(f.guard, s.cfg.ReadTokenFile != "")
+	f.guard.TokenOptional = !f.guard.Keys
+
 	f.proxy = f.newProxy()
 	f.limitConnections()
 	f.classes = newClasses(func(v hub.Visitor) bool { return f.may(v) == "" }, f.externalHost)
@@ -53,8 +57,7 @@ func newFront(s *Supervisor) (*front, error) {
 		s.refreshGroups(r.Context())
 		s.hub.ServeHTTP(w, r)
 	})
-	f.asked = attach.NewAsked(attach.Config{Build: s.cfg.Build, Log: s.cfg.Log},
-		func(r *http.Request) bool { return attach.FromOwnPage(f.guard, r) })
+	f.asked = attach.NewAsked(attach.Config{Build: s.cfg.Build, Log: s.cfg.Log}, f.guard)
 	mux.Handle("GET /v1/attach", f.asked)
 	mux.Handle("POST /v1/attach", f.asked)
 	mux.Handle("GET /v1/class/{name}", f.classes)
@@ -93,20 +96,14 @@ func (f *front) serve(l net.Listener) {
 	}
 }
 
-// may says why a viewer may only watch; empty if it may act. A page that this server itself gave to
-// a browser on the same machine may act on the cluster that it started.
+// may returns why a viewer may only watch, or "" if it may act.
 func (f *front) may(v hub.Visitor) string {
-	switch {
-	case authz.ReadOnly(f.guard, v.Request, v.Token):
-		return "this token is read-only, so you can only watch"
-	case attach.FromOwnPage(f.guard, v.Request):
+	viewer := authz.NewViewer(f.guard, v.Request, v.Token)
+	if viewer.MayControl() {
 		return ""
-	case f.guard.Accepts(v.Token) || f.guard.Trusted(v.Request):
-		return ""
-	case v.Token != "":
-		return "this is not the token of this cluster, so you can only watch"
 	}
-	return "you can only watch; to act, enter the token from the file " + f.super.TokenFile()
+	return cmp.Or(viewer.ReadOnlyReason(),
+		"you can only watch; to act, enter the token from the file "+f.super.TokenFile())
 }
 
 // others is the pattern of what no other one takes of the API.

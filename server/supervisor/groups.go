@@ -16,7 +16,7 @@ import (
 
 // routeGroups passes requests for the first group to the handler next. It passes requests for
 // additional groups to the handler forward, which checks the client's token. The web UI's websocket
-// needs no token, so for an additional group it is sent straight to a node.
+// sends its token in the first frame, so it goes straight to a node, which checks that token.
 func (f *front) routeGroups(forward, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch name, inner := api.SplitGroup(r); {
@@ -44,15 +44,10 @@ func (s *Supervisor) refreshGroups(ctx context.Context) {
 	if id == 0 {
 		return
 	}
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+s.roster.addr(id)+
-		"/v1/groups", nil)
-	if err != nil {
-		return
-	}
 
 	s.learning.Lock() // serialize the requests, so that they share one connection
 	defer s.learning.Unlock()
-	resp, err := s.asker.Do(req)
+	resp, err := s.sender()(ctx, id, http.MethodGet, "/v1/groups", nil)
 	if err != nil {
 		return // the browser can still show the first group
 	}

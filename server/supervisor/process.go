@@ -58,7 +58,8 @@ func (s *Supervisor) command(id raft.NodeID) *exec.Cmd {
 	args := []string{"serve", "--id", fmt.Sprintf("%d", id), "--peers", began, "--joined", joined,
 		"--cluster", c.UUID.String(), "--secret-file", c.path("secret"),
 		"--token-file", c.path("token"), "--store", s.cfg.Store, "--machine", s.cfg.Machine,
-		"--allow-faults", "--with-parent", "--log-level", s.logLevel()}
+		"--allow-faults", "--with-parent", "--log-level", s.logLevel(),
+		fmt.Sprintf("--require-token=%t", s.front.guard.Keys)}
 	if s.cfg.Store == "file" {
 		args = append(args, "--data", c.path(id.String()))
 	}

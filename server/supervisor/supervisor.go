@@ -168,7 +168,7 @@ func (s *Supervisor) begin() error {
 	s.hub = hub.New(hub.Config{Cluster: s.cluster.UUID, Members: s.roster.members(),
 		Secrets: s.credentials.Secret.Values, Store: s.cfg.Store, Machine: s.cfg.Machine,
 		Title: "a local cluster", Build: s.cfg.Build, Raft: s.cfg.Raft, Act: s.Act,
-		Groups: s.knownGroups, May: s.front.may, Log: s.cfg.Log})
+		Groups: s.knownGroups, Guard: s.front.guard, May: s.front.may, Log: s.cfg.Log})
 	for _, id := range s.roster.ids() {
 		s.nodes[id] = &process{id: id, fresh: s.cluster.fresh}
 	}

@@ -46,8 +46,11 @@ func (o *attachOptions) command() *cobra.Command {
 			"file that 'raftarium init' has written for clients, or the host:port of any server "+
 			"with the --token-file and TLS flags of the client commands. The web UI is visible "+
 			"only on this machine. A program that embeds the server must call hub.Mount.",
+			"If the command uses a token, a password or a client certificate, or if others may "+
+				"reach its port, the URL that it prints contains a random key. The cluster is "+
+				"then shown only to those who have that key.",
 			"The web UI is read-only unless you pass --allow-control and the full token. It can "+
-				"then write, read and transfer leadership, at an address with a random key. If "+
+				"then write, read and transfer leadership. If "+
 				"the servers have --allow-faults, it can also cut links, force elections and take "+
 				"snapshots. Its cuts end with this command, at most 30 s later if it is killed, "+
 				"unless another 'raftarium attach' has made them too.",
@@ -151,8 +154,8 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 		"differs from the host in their URL")
 	f.String("user", "", "user `name`, or name:password; prompts for the password if it is missing")
 	f.StringVar(&o.PasswordFile, "password-file", "", "`file` with the password")
-	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "allow the web UI on this machine to "+
-		"change etcd's leader and members")
+	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "allow the web UI at the first "+
+		"printed URL to change etcd's leader and members")
 	allowFlags(cmd, &o.access.AllowHosts, &o.access.AllowOrigins)
 	logFlag(cmd, &o.logLevel, "warn")
 }
@@ -189,7 +192,9 @@ func (o *attachOptions) run(out io.Writer, how *connect.Plan) error {
 		return err
 	}
 	defer p.Close()
-	fmt.Fprintf(out, "Raftarium: http://%s\n  %s\n", p.Addr(), console.Escape(c.Title()))
+	links := p.Links()
+	fmt.Fprintf(out, "Raftarium: %s\n  %s\n", links.Owner(""), console.Escape(c.Title()))
+	printKeys(out, links, "")
 	o.lines.show(ctx, stop, out)
 	return nil
 }

@@ -54,7 +54,11 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 		fmt.Fprintln(out, "  read-only, and visible only on this machine's loopback address; to "+
 			"act, add --allow-control")
 	}
-	fmt.Fprintln(out, "  every user of this machine can see the keys and values")
+	if r.NeedsKey() {
+		fmt.Fprintln(out, "  the full URL shows all keys and values, so keep it to yourself")
+	} else {
+		fmt.Fprintln(out, "  every user of this machine can see the keys and values")
+	}
 	if target.AllowAdmin || target.User != "" || len(target.Members) > 0 {
 		fmt.Fprintln(out, "  --allow-admin, --user and --member do not apply to Raftarium")
 	}

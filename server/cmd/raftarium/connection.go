@@ -61,8 +61,8 @@ func (a *connection) register(cmd *cobra.Command, graceful bool) {
 		"servers, or of 'raftarium run', e.g. host:port,host:port or https://host/prefix")
 	f.Var((*clusterUUID)(&a.UUID), "cluster", "fail unless the cluster has this `UUID`, as "+
 		"'raftarium status' prints it")
-	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; required from other "+
-		"machines, by servers with --require-token, and for membership and leadership changes")
+	f.StringVar(&a.TokenFile, "token-file", "", "`file` with the token; required unless the "+
+		"cluster is on loopback and was given none, and always for administration")
 	f.StringVar(&a.Group, "group", "", "`name` of the Raft group; the first group by default, "+
 		"see 'raftarium groups'")
 	f.DurationVar(&a.Timeout, "timeout", remote.DefaultTimeout, "how long to wait for the "+

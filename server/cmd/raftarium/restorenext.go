@@ -119,7 +119,6 @@ Next:
 		fmt.Fprint(out,
 			"     If the old cluster used TLS, add --tls-ca, --tls-cert and --tls-key.\n")
 	}
-	fmt.Fprint(out, "     To require the token on loopback too, add --require-token.\n")
 	if len(dirs) > 1 {
 		fmt.Fprint(out, "     After a move the first leader is elected when all servers run.\n")
 	} else {

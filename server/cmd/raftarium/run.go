@@ -185,11 +185,12 @@ func awaitStop(ctx context.Context, s *supervisor.Supervisor, out io.Writer,
 
 // greet says where the page is, who else can open it, and how to act on the cluster.
 func (o *runOptions) greet(out io.Writer, s *supervisor.Supervisor) {
-	fmt.Fprintf(out, "Raftarium: %s\n", s.URL())
+	links := s.Links()
+	fmt.Fprintf(out, "Raftarium: %s\n", links.Owner(""))
 	fmt.Fprintf(out, "  live cluster: %d nodes, %s store, data in %s\n", o.cfg.Nodes, o.cfg.Store,
 		o.cfg.Dir)
-	printRemoteAccess(out, s)
+	printRunAccess(out, links, s.TokenFile())
 	if o.class {
-		printClassroom(out, s)
+		printClassroom(out, links)
 	}
 }

@@ -57,9 +57,11 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 		return remote.TLSFlagError(err)
 	}
 
-	fmt.Fprintf(out, "Raftarium: http://%s\n  %d nodes of etcd %s, data in %s\n  for etcdctl: "+
-		"ETCDCTL_ENDPOINTS=%s\n", e.Addr(), o.cfg.Nodes, e.Version(), o.cfg.Dir,
+	links := e.Links()
+	fmt.Fprintf(out, "Raftarium: %s\n  %d nodes of etcd %s, data in %s\n  for etcdctl: "+
+		"ETCDCTL_ENDPOINTS=%s\n", links.Owner(""), o.cfg.Nodes, e.Version(), o.cfg.Dir,
 		strings.Join(e.Clients(), ","))
+	printKeys(out, links, "")
 	lines.show(ctx, stop, out)
 
 	fmt.Fprintln(out, "\nstopping the cluster")

@@ -8,42 +8,60 @@ import (
 
 	"github.com/raftarium/raftarium/server/internal/console"
 	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
+	"github.com/raftarium/raftarium/server/internal/web/pagelinks"
 	"github.com/raftarium/raftarium/server/internal/web/qrcode"
-	"github.com/raftarium/raftarium/server/supervisor"
 )
 
-// printRemoteAccess prints whether other machines can open the page, at which URLs, and which token
-// they need.
-func printRemoteAccess(out io.Writer, s *supervisor.Supervisor) {
-	outside := s.Outside()
-	if len(outside) == 0 {
+// printRunAccess prints who can use the cluster of 'raftarium run', and what they need.
+func printRunAccess(out io.Writer, links pagelinks.Links, tokenFile string) {
+	if links.OwnerKey == "" {
 		fmt.Fprintf(out, "  only this machine can open it; to let others in, use --listen :8080\n"+
-			"  viewers need no token, and see all keys and values\n"+
-			"  pages of other servers may watch; to act they need the token in %s\n", s.TokenFile())
+			"  every user of this machine can read and write its keys, and act on it\n"+
+			"  administrative commands need the token in %s\n", tokenFile)
 		return
 	}
-	fmt.Fprintf(out, "  other machines: %s%s; for other host names use --allow-host\n"+
-		"  they may watch without a token, and see all keys and values\n"+
-		"  to act or to use the API they need the token in %s\n", s.Scheme(),
-		strings.Join(outside, " or "+s.Scheme()), s.TokenFile())
-	if s.Scheme() == "http://" {
+	printKeys(out, links, "?live")
+	fmt.Fprintf(out, "  commands and the API need the token in %s\n", tokenFile)
+	if len(links.Outside) > 0 && links.Scheme == "http://" {
 		fmt.Fprintln(out, "  connections are not encrypted, so others in the network could read "+
-			"the token; see --tls-cert")
+			"keys and tokens; see --tls-cert")
+	}
+}
+
+// printKeys explains the owner's URL, which the caller has printed, and prints the URL for viewers.
+// The query opens the cluster in the web UI. It prints nothing for a program without keys.
+func printKeys(out io.Writer, links pagelinks.Links, query string) {
+	if links.OwnerKey == "" {
+		return
+	}
+	fmt.Fprintln(out, "  that URL contains the owner key, so keep it to yourself")
+	if links.ViewerKey == "" {
+		return
+	}
+
+	fmt.Fprintf(out, "  to let others watch: %s\n", links.Viewer(query))
+	switch others := links.Outside; len(others) {
+	case 0:
+		fmt.Fprintln(out, "  behind a proxy, use its address in these URLs, and keep the rest")
+	case 1:
+		fmt.Fprintln(out, "  for other host names, use --allow-host")
+	default:
+		fmt.Fprintf(out, "  this machine is also %s; for other host names, use --allow-host\n",
+			strings.Join(others[1:], " and "))
 	}
 }
 
 // printClassroom prints the URLs for the teacher and the students, and on a terminal a QR code for
 // the students' URL.
-func printClassroom(out io.Writer, s *supervisor.Supervisor) {
-	outside := s.Outside()
-	if len(outside) == 0 {
+func printClassroom(out io.Writer, links pagelinks.Links) {
+	if len(links.Outside) == 0 {
 		fmt.Fprint(out, "\n  Class: other machines cannot reach this web UI. Connect this "+
 			"machine to the network of the class, and do not name it in --listen as 127.0.0.1.\n")
 		return
 	}
-	address := s.Scheme() + outside[0] + "/?follow=class"
-	fmt.Fprintf(out, "\n  Class: open %s/?teach=class here.\n  The class follows at %s\n\n",
-		s.URL(), address)
+	address := links.Viewer("?follow=class")
+	fmt.Fprintf(out, "\n  Class: open %s here.\n  The class follows at %s\n\n",
+		links.Owner("?teach=class"), address)
 	if !console.EnableANSI(out) {
 		return
 	}

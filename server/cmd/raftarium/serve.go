@@ -67,6 +67,7 @@ type serveOptions struct {
 	requireCert  bool
 	logLevel     string
 	settingsDir  string // the folder of the settings file, or ""
+	expectsToken bool   // --require-token was set to true, rather than left at its default
 }
 
 func serveCommand() *cobra.Command {
@@ -92,6 +93,7 @@ func serveCommand() *cobra.Command {
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.settingsDir = settingsDir(cmd)
+			o.expectsToken = o.requireToken && cmd.Flags().Changed("require-token")
 			return o.run(cmd.OutOrStdout())
 		},
 	}
@@ -125,9 +127,9 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token that clients and "+
-		"administrators must send (on loopback, clients need it only with --require-token)")
-	f.BoolVar(&o.requireToken, "require-token", false, "require a token from clients even if the "+
-		"server listens on loopback")
+		"administrators must send; only a server on loopback may have none")
+	f.BoolVar(&o.requireToken, "require-token", true, "require the token from all clients; with "+
+		"--require-token=false, a server on loopback serves the users of its machine without it")
 	rotationFlags(cmd, &o.readToken, &o.grace)
 	tlsFlags(cmd, &o.files, "this server's certificate `file`; enables TLS, which all servers "+
 		"must then use; needs --tls-key; 'raftarium certs' creates the files",
@@ -185,6 +187,8 @@ func (o *serveOptions) run(out io.Writer) error {
 	if err != nil {
 		return exit.Invalid(remote.TLSFlagError(err)) // it has only looked at the configuration
 	}
+	// The entry of 'raftarium run' forwards requests with the keys of the URLs that it has printed.
+	s.Guard().Keys = o.withParent && o.requireToken
 	if !o.withParent {
 		o.logAttachCommand(&cfg)
 		warnOfOtherPort(&cfg)

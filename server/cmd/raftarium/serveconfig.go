@@ -56,7 +56,7 @@ func (o *serveOptions) config() (server.Config, error) {
 		if c.Token, err = remote.ReadSecret("--token-file", o.tokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
-	} else if o.requireToken {
+	} else if o.expectsToken {
 		errs = append(errs, exit.Usagef("--token-file is missing: --require-token needs a file "+
 			"with a token of 16 random characters or more"))
 	}
@@ -66,7 +66,7 @@ func (o *serveOptions) config() (server.Config, error) {
 		}
 	}
 	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
-	c.RotationGrace, c.RequireToken = o.grace, o.requireToken
+	c.RotationGrace, c.TokenOptional = o.grace, !o.requireToken
 
 	return c, errors.Join(errs...)
 }

@@ -1,9 +1,12 @@
-// Package authz authorizes HTTP requests to a server.
+// Package authz authorizes HTTP requests and the viewers of event streams, for all programs.
+//
+// Keys, values and control go only to a holder of a credential. The one exception is a program on
+// loopback that was given no credential, which serves the users of its machine. RightsOf implements
+// this rule.
 //
 // Guard.Wrap checks the Host and Origin headers of every request, which protects against cross-site
-// requests and DNS rebinding. Each route then requires one of three levels of access. Client routes
-// need a token unless the request is local, Admin routes need the full token or the cluster secret,
-// and Member routes need the cluster secret.
+// requests and DNS rebinding. Each route is then wrapped in Guard.Client, Guard.Admin or
+// Guard.Member, or in Stream if it serves an event stream.
 package authz
 
 import (
@@ -34,13 +37,17 @@ import (
 //     the server's own or is listed in Hosts.
 //   - An IP address in Host is allowed, because DNS rebinding needs a name. If Origin has the same
 //     address and port, then the page was loaded from this server. Clients need a token in any
-//     case, unless the server listens only on loopback.
+//     case, unless the Host header names a loopback address.
 //   - A request without a Host header is allowed, because browsers always send one.
 type Guard struct {
-	// Bind is the host:port on which the server listens. If it is a loopback address, clients need
-	// no token, unless RequireToken is true.
-	Bind         string
-	RequireToken bool
+	// Bind is the host:port on which the server listens. If it is a loopback address and the server
+	// has no token, local clients need no credential.
+	Bind string
+	// TokenOptional lets local clients omit the token although the server has one. It has no effect
+	// unless Bind is a loopback address.
+	TokenOptional bool
+	// Keys accepts the keys that are derived from the token; see OwnerKey and ViewerKey.
+	Keys bool
 	// Hosts lists additional allowed host names, in the syntax of HostNames.
 	Hosts []string
 	// Origins lists the other web origins that may send requests and read the responses, in the
@@ -159,59 +166,46 @@ func isHealthProbe(r *http.Request) bool {
 	return IsRead(r) && (r.URL.Path == "/healthz" || r.URL.Path == "/readyz")
 }
 
-// Client wraps a handler for client requests. A request needs a token unless it is local (see
-// Near). A request with the read-only token may only read, even if it is local. Links, frames and
-// other requests from pages of disallowed origins are rejected.
+// Client wraps a handler for client requests. It requires LocalRights, or ReadRights for a read.
+// Links, frames and other requests from pages of disallowed origins are rejected.
 func (g *Guard) Client(next http.Handler) http.Handler {
 	next = g.checkInitiator(next)
-	withToken := g.Admin(next)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch readOnly := ReadOnly(g, r, ""); {
-		case readOnly && !allowedReadOnly(r):
-			refuseReadOnly(w)
-		case readOnly || g.Near(r):
-			next.ServeHTTP(w, r)
-		default:
-			withToken.ServeHTTP(w, r)
-		}
-	})
-}
-
-// Near reports whether a request appears to come from this machine. The server must listen only on
-// loopback, and the request must have no proxy headers such as X-Forwarded-For. Some proxies add no
-// such headers, so the Host header is checked too: it must be a host name or a loopback IP address.
-// With RequireToken, Near is always false.
-func (g *Guard) Near(r *http.Request) bool {
-	name := address.Host(r.Host)
-	isSet := func(header string) bool { return r.Header.Get(header) != "" }
-	if g.RequireToken || !g.Loopback() || slices.ContainsFunc(proxyHeaders, isSet) {
-		return false
-	}
-	return address.Loopback(name) || (!isAddress(name) && r.Host != "")
-}
-
-// proxyHeaders are the headers in which reverse proxies report the original client.
-var proxyHeaders = []string{"X-Forwarded-For", "X-Real-Ip", "Forwarded"}
-
-// Admin wraps a handler so that it requires the full token or the cluster secret.
-func (g *Guard) Admin(next http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if !g.Trusted(r) {
-			if ReadOnly(g, r, "") {
-				refuseReadOnly(w)
-				return
-			}
-			w.Header().Set("WWW-Authenticate", `Bearer realm="raftarium"`)
-			text := "missing or wrong token; send it as 'Authorization: Bearer TOKEN'"
-			if g.Token == "" {
-				text = "this request needs a token, and this server has none: " +
-					"start it with --token-file"
-			}
-			respond.WriteProblem(w, &respond.Problem{Status: http.StatusUnauthorized, Text: text})
+		rights := RightsOf(g, r, "")
+		isAllowedRead := rights == ReadRights && allowedReadOnly(r)
+		if rights < LocalRights && !isAllowedRead {
+			g.refuse(w, rights)
 			return
 		}
 		next.ServeHTTP(w, r)
 	})
+}
+
+// Admin wraps a handler so that it requires the full token or the cluster secret.
+func (g *Guard) Admin(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if rights := RightsOf(g, r, ""); rights != FullRights {
+			g.refuse(w, rights)
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// refuse writes the response to a client whose rights do not suffice for its request.
+func (g *Guard) refuse(w http.ResponseWriter, rights Rights) {
+	if rights == ReadRights {
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden, Text: "this " +
+			"token is read-only; writes, backups and administration need the full token"})
+		return
+	}
+
+	w.Header().Set("WWW-Authenticate", `Bearer realm="raftarium"`)
+	text := "missing or wrong token; send it as 'Authorization: Bearer TOKEN'"
+	if len(g.tokens()) == 0 {
+		text = "this request needs a token, and this server has none: start it with --token-file"
+	}
+	respond.WriteProblem(w, &respond.Problem{Status: http.StatusUnauthorized, Text: text})
 }
 
 // Member wraps a handler so that it requires the cluster secret.
@@ -235,16 +229,6 @@ func (g *Guard) Member(next http.Handler) http.Handler {
 
 // Loopback reports whether the server listens only on a loopback address.
 func (g *Guard) Loopback() bool { return address.Loopback(g.Bind) }
-
-// Trusted reports whether a request has the full token or the cluster secret as its bearer token,
-// or has a valid HMAC signature.
-func (g *Guard) Trusted(r *http.Request) bool {
-	return g.checker.Accepted(r) || g.Accepts(bearer(r))
-}
-
-// Accepts reports whether text is the full token or the cluster secret. It compares in constant
-// time.
-func (g *Guard) Accepts(text string) bool { return g.rightsOf(text) == allRights }
 
 // Own reports whether r is a same-origin request, sent by a page that this server served.
 func (g *Guard) Own(r *http.Request) bool {

@@ -87,8 +87,11 @@ func TestGuardOfSecondOriginHeader(t *testing.T) {
 
 func TestGuardAsksForTheToken(t *testing.T) {
 	t.Parallel()
-	near := &authz.Guard{Bind: "127.0.0.1:8080", Token: "the token", Secret: "the secret"}
-	far := &authz.Guard{Bind: "10.0.0.1:8080", Token: "the token", Secret: "the secret"}
+	strict := &authz.Guard{Bind: "127.0.0.1:8080", Token: "the token", Secret: "the secret"}
+	near := &authz.Guard{Bind: "127.0.0.1:8080", Token: "the token", Secret: "the secret",
+		TokenOptional: true}
+	far := &authz.Guard{Bind: "10.0.0.1:8080", Token: "the token", Secret: "the secret",
+		TokenOptional: true}
 	bare := &authz.Guard{Bind: "127.0.0.1:8080"}
 	ok := http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})
 	for _, test := range []struct {
@@ -96,7 +99,11 @@ func TestGuardAsksForTheToken(t *testing.T) {
 		h            http.Handler
 		want         int
 	}{
-		{"a client on loopback", "", near.Client(ok), 200},
+		{"a client on loopback", "", strict.Client(ok), 401},
+		{"a client that may omit the token", "", near.Client(ok), 200},
+		{"such a client with a wrong token", "Bearer another", near.Client(ok), 401},
+		{"such a client with a proxy's password", "Basic YTpi", near.Client(ok), 200},
+		{"a token for a server without one", "Bearer another", bare.Client(ok), 200},
 		{"a client from far", "", far.Client(ok), 401},
 		{"a client from far with the token", "Bearer the token", far.Client(ok), 200},
 		{"a fault without a token", "", near.Admin(ok), 401},
@@ -112,6 +119,7 @@ func TestGuardAsksForTheToken(t *testing.T) {
 		{"no header where there is no token", "", bare.Member(ok), 401},
 	} {
 		r := httptest.NewRequest("POST", "http://127.0.0.1:8080/?token=the+token", nil)
+		r.RemoteAddr = "127.0.0.1:1234"
 		if test.header != "" {
 			r.Header.Set("Authorization", test.header)
 		}
@@ -142,20 +150,21 @@ func TestGuardSaysThatThereIsNoToken(t *testing.T) {
 // clients count as local.
 func TestProxiedRequestsNeedTheToken(t *testing.T) {
 	t.Parallel()
-	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"raft.example"}, Token: "t"}
+	g := &authz.Guard{Bind: "127.0.0.1:8080", Hosts: []string{"raft.example"}, Token: "t",
+		TokenOptional: true}
 	h := g.Wrap(g.Client(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})))
 	for _, test := range []struct {
 		host, header string
 		want         int
 	}{
-		{"127.0.0.1:8080", "", 200}, {"localhost:8080", "", 200}, {"raft.example", "", 200},
+		{"127.0.0.1:8080", "", 200}, {"localhost:8080", "", 200}, {"raft.example", "", 401},
 		{"127.0.0.1:8080", "X-Forwarded-For", 401}, {"localhost", "Forwarded", 401},
 		{"raft.example", "X-Real-IP", 401},
 		{"10.0.0.1", "", 401}, {"", "", 401}, // allowed hosts, but they do not count as local
 	} {
 		for token, want := range map[string]int{"": test.want, "Bearer t": 200} {
 			r := httptest.NewRequest("PUT", "http://x/v1/kv/x", nil)
-			r.Host = test.host
+			r.Host, r.RemoteAddr = test.host, "127.0.0.1:1234"
 			r.Header.Set("Authorization", token)
 			if test.header != "" {
 				r.Header.Set(test.header, "10.0.0.9")

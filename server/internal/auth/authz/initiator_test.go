@@ -12,7 +12,8 @@ func TestOnlyAllowedPagesObserveResponses(t *testing.T) {
 	t.Parallel()
 	const site, navigation = "Sec-Fetch-Site", "Upgrade-Insecure-Requests"
 	const allowed = "http://page.example"
-	g := &authz.Guard{Bind: "127.0.0.1:1", Origins: []string{allowed}, Token: "full"}
+	g := &authz.Guard{Bind: "127.0.0.1:1", Origins: []string{allowed}, Token: "full",
+		TokenOptional: true}
 	handler := g.Wrap(g.Client(http.NotFoundHandler()))
 	for _, test := range []struct {
 		header   http.Header
@@ -34,7 +35,7 @@ func TestOnlyAllowedPagesObserveResponses(t *testing.T) {
 	} {
 		for _, method := range []string{"GET", "HEAD"} {
 			r := httptest.NewRequest(method, "http://127.0.0.1:1/v1/kv/x", nil)
-			r.Header = test.header
+			r.Header, r.RemoteAddr = test.header, "127.0.0.1:1234"
 			w := httptest.NewRecorder()
 			handler.ServeHTTP(w, r)
 			withheld := w.Header().Get("Cross-Origin-Resource-Policy") == "same-origin"

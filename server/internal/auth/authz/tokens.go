@@ -1,46 +1,58 @@
 package authz
 
+// This file recognizes the credentials that clients send as bearer tokens.
+
 import (
 	"crypto/subtle"
 	"net/http"
 	"slices"
 	"strings"
-
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// rights is the access level of a bearer token.
-type rights uint8
+// lookUp returns the rights of a credential. An unknown one triggers a reload of the credential
+// files, so that a new token works as soon as it is on disk.
+func (g *Guard) lookUp(token string) Rights {
+	if token == "" {
+		return NoRights
+	}
 
-const (
-	noRights rights = iota
-	readRights
-	allRights
-)
-
-// rightsOf returns the access level of a bearer token. An unknown token triggers a reload of the
-// credential files, so that a new token works as soon as it is on disk.
-func (g *Guard) rightsOf(token string) rights {
 	known := g.knownRights(token)
-	if known == noRights && token != "" && g.Credentials != nil {
+	if known == NoRights && g.Credentials != nil {
 		_ = g.Credentials.Reload() // Reload logs errors
 		return g.knownRights(token)
 	}
 	return known
 }
 
-func (g *Guard) knownRights(token string) rights {
-	switch c := g.Credentials; {
-	case c == nil && (equalSecret(token, g.Token) || equalSecret(token, g.Secret)):
-		return allRights
-	case c == nil:
-		return noRights
-	case c.Token.Accepts(token) || c.Secret.Accepts(token):
-		return allRights
-	case c.ReadToken.Accepts(token):
-		return readRights
+func (g *Guard) knownRights(token string) Rights {
+	switch {
+	case isAmong(token, g.tokens()), isAmong(token, g.secrets()):
+		return FullRights
+	case g.Credentials != nil && g.Credentials.ReadToken.Accepts(token):
+		return ReadRights
+	case g.isKey(token, ownerRole):
+		return FullRights
+	case g.isKey(token, viewerRole):
+		return ReadRights
 	}
-	return noRights
+	return NoRights
+}
+
+// hasToken reports whether the program has a token for clients, full or read-only. The cluster
+// secret does not count, because every server has one.
+func (g *Guard) hasToken() bool {
+	return len(g.tokens()) > 0 || (g.Credentials != nil && g.Credentials.ReadToken.Current() != "")
+}
+
+// tokens returns the full tokens that are valid now, the newest first.
+func (g *Guard) tokens() []string {
+	switch {
+	case g.Credentials != nil:
+		return g.Credentials.Token.Values()
+	case g.Token != "":
+		return []string{g.Token}
+	}
+	return nil
 }
 
 // secrets returns the cluster secrets that are valid now.
@@ -54,50 +66,14 @@ func (g *Guard) secrets() []string {
 	return nil
 }
 
-// ReadOnly reports whether a client has authenticated with the read-only token, either as the
-// bearer token of r or in the parameter token. The parameter is for browser clients, which send
-// their token after opening the websocket.
-func ReadOnly(g *Guard, r *http.Request, token string) bool {
-	return g.Credentials != nil && g.Credentials.ReadToken.Current() != "" &&
-		(g.rightsOf(bearer(r)) == readRights || g.rightsOf(token) == readRights)
-}
-
-// MayRead reports whether a client may read keys, by the same rule as Guard.Client. As in ReadOnly,
-// the client's token is in r or in the parameter token.
-func MayRead(g *Guard, r *http.Request, token string) bool {
-	return g.Near(r) || g.rightsOf(token) != noRights || g.Trusted(r) || ReadOnly(g, r, "")
-}
-
 // MatchTokens returns a predicate that reports whether an Authorization header contains any of the
-// given bearer tokens.
+// given bearer tokens, or a key that is derived from one.
 func MatchTokens(tokens []string) func(header string) bool {
-	return func(header string) bool { return slices.Contains(tokens, bearerIn(header)) }
-}
-
-// readOnlyPaths lists the first path segments under /v1/ that the read-only token may GET. It is an
-// allow list, so a new route is denied by default. /v1/pipe is omitted because it also carries
-// writes; clients then fall back to plain HTTP.
-var readOnlyPaths = []string{"kv", "ledger", "watch", "status", "groups"}
-
-// allowedReadOnly reports whether the read-only token permits r.
-func allowedReadOnly(r *http.Request) bool {
-	if !IsRead(r) {
-		return false
+	all := slices.Clone(tokens)
+	for _, token := range tokens {
+		all = append(all, deriveKey(token, ownerRole), deriveKey(token, viewerRole))
 	}
-	path, versioned := strings.CutPrefix(r.URL.Path, "/v1/")
-	if !versioned {
-		return path == "/metrics"
-	}
-	if inGroup, ok := strings.CutPrefix(path, "groups/"); ok {
-		_, path, _ = strings.Cut(inGroup, "/")
-	}
-	first, _, _ := strings.Cut(path, "/")
-	return slices.Contains(readOnlyPaths, first)
-}
-
-func refuseReadOnly(w http.ResponseWriter) {
-	respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
-		Text: "this token is read-only; writes, backups and administration need the full token"})
+	return func(header string) bool { return slices.Contains(all, bearerIn(header)) }
 }
 
 func bearer(r *http.Request) string { return bearerIn(r.Header.Get("Authorization")) }
@@ -108,6 +84,10 @@ func bearerIn(header string) string {
 		return ""
 	}
 	return header[len(scheme):]
+}
+
+func isAmong(given string, valid []string) bool {
+	return slices.ContainsFunc(valid, func(want string) bool { return equalSecret(given, want) })
 }
 
 func equalSecret(given, want string) bool {

@@ -17,6 +17,12 @@ const defaultHandshakeTimeout = 5 * time.Second
 // HTTP.
 type Config func() *tls.Config
 
+// HasCertificate reports whether a client with configuration c, which may be nil, can present a
+// certificate.
+func HasCertificate(c *tls.Config) bool {
+	return c != nil && (len(c.Certificates) > 0 || c.GetClientCertificate != nil)
+}
+
 // URL returns the URL of path at addr, with the https scheme unless c is nil.
 func (c Config) URL(addr, path string) string {
 	if c == nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
 // subprotocol is the websocket subprotocol of /v1/lab. A browser cannot set the Authorization
@@ -34,8 +34,7 @@ func (s *Server) hasToken(r *http.Request) bool {
 // and the Host header must be loopback addresses, and the request must not name a proxy. The Origin
 // header must be that of the lab's own page; browsers send it with every POST and websocket.
 func (s *Server) isLocal(r *http.Request) bool {
-	return s.guard.Near(r) && s.guard.Own(r) && address.Loopback(r.RemoteAddr) &&
-		address.Loopback(r.Host)
+	return s.guard.Loopback() && authz.Local(r) && s.guard.Own(r)
 }
 
 // withoutEffects returns a copy of a verdict without the effects of its lines and without its

@@ -5,6 +5,7 @@ import (
 	"net/http/pprof"
 	"strings"
 
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/events/stream"
 	"github.com/raftarium/raftarium/server/internal/node/writeparams"
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
@@ -49,7 +50,7 @@ func (s *Service) Routes() http.Handler {
 		s.addServerRoutes(mux)
 	}
 	for _, m := range s.Mounted {
-		mux.Handle(m.Pattern, s.tracked(m))
+		mux.Handle(m.Pattern, authz.Stream(g, s.tracked(m))) // the handler may contain a hub
 	}
 
 	watches := g.Client(http.HandlerFunc(s.serveWatch))

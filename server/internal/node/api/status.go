@@ -182,7 +182,8 @@ func (s *Service) checkHealth() *respond.Problem {
 // maySeeErrors reports whether the caller may see the text of a disk error, which contains file
 // paths. The check is needed because health probes are unauthenticated.
 func (s *Service) maySeeErrors(r *http.Request) bool {
-	return authz.AllowsHostAndOrigin(s.Guard, r) && (s.Guard.Near(r) || s.Guard.Trusted(r))
+	return authz.AllowsHostAndOrigin(s.Guard, r) &&
+		authz.RightsOf(s.Guard, r, "") >= authz.LocalRights
 }
 
 // checkReady returns the reason why a healthy server cannot serve clients now, or nil if it can.

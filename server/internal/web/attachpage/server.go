@@ -4,6 +4,7 @@ package attachpage
 
 import (
 	"context"
+	"crypto/rand"
 	"errors"
 	"log/slog"
 	"net"
@@ -12,7 +13,9 @@ import (
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/web/pagelinks"
 	"github.com/raftarium/raftarium/static"
 )
 
@@ -26,14 +29,30 @@ type Server struct {
 	served   chan struct{}
 }
 
-// Listen opens the port. hosts and origins extend the accepted Host and Origin headers.
-func Listen(address string, hosts, origins []string) (*Server, error) {
-	l, err := net.Listen("tcp", address)
+// Config holds the settings of a Server.
+type Config struct {
+	Address        string   // the host:port to listen on
+	Hosts, Origins []string // extend the accepted Host and Origin headers
+	// HasCredential is true if the program uses a credential for the cluster. Visitors then need a
+	// key even on loopback, because they would otherwise get the benefit of that credential.
+	HasCredential bool
+}
+
+// Listen opens the port.
+func Listen(cfg Config) (*Server, error) {
+	l, err := net.Listen("tcp", cfg.Address)
 	if err != nil {
-		return nil, hints.ListenError(address, err)
+		return nil, hints.ListenError(cfg.Address, err)
 	}
+
 	s := &Server{Mux: http.NewServeMux(), listener: l, served: make(chan struct{})}
-	s.Guard = &server.Guard{Bind: s.Addr(), Hosts: hosts, Origins: origins, Public: static.Serves}
+	s.Guard = &server.Guard{Bind: s.Addr(), Hosts: cfg.Hosts, Origins: cfg.Origins,
+		Public: static.Serves}
+	if authz.NeedsKeys(s.Guard, cfg.HasCredential) {
+		// The keys must not be derived from the cluster's token, which may be weak or absent.
+		s.Guard.Token, s.Guard.Keys = rand.Text(), true
+	}
+
 	s.Mux.HandleFunc("/", Files)
 	s.Mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) {
 		respond.WriteJSON(w, http.StatusOK, map[string]bool{"ok": true})
@@ -43,6 +62,9 @@ func Listen(address string, hosts, origins []string) (*Server, error) {
 
 // Addr returns the address on which the server listens.
 func (s *Server) Addr() string { return s.listener.Addr().String() }
+
+// Links returns the URLs at which browsers can open the web UI.
+func (s *Server) Links() pagelinks.Links { return pagelinks.Of(s.Guard, false) }
 
 // Start serves requests in the background until Close.
 func (s *Server) Start(log *slog.Logger) {

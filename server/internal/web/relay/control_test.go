@@ -25,6 +25,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 const readToken = "a-token-that-only-reads"
@@ -48,8 +50,7 @@ func control(t *testing.T, servers []*server.Server, path string) (*Relay, *brow
 	}
 	r, err := startControl(t, token, addresses...)
 	must(t, err)
-	_, key, _ := strings.Cut(r.URL(), "#key=")
-	b := connect(t, r, path, key, nil)
+	b := connect(t, r, path, keyOf(r), nil)
 	b.awaitLeader(0)
 	return r, b
 }
@@ -67,6 +68,17 @@ func (b *browser) act(cmd trace.Command) {
 	b.t.Helper()
 	if why := b.ask(cmd); why != "" {
 		b.t.Fatalf("%v was refused: %s", cmd.Kind, why)
+	}
+}
+
+// wantDenial checks that the first frame ends the stream, because the viewer is not authorized.
+func (b *browser) wantDenial() {
+	b.t.Helper()
+	_, frame, err := b.conn.Read(b.t.Context())
+	must(b.t, err)
+	_, body, _ := wire.Decode(frame)
+	if end, _ := body.(wire.End); !denial.Is(end.Why) {
+		b.t.Errorf("the first frame is %+v, not a denial", body)
 	}
 }
 
@@ -299,7 +311,8 @@ func TestHealKeepsOtherCutsAndOtherGroups(t *testing.T) {
 	servers := startServers(t, 3, hub.Mount, withFaults, func(cfg *server.Config) { cfg.Groups = []string{"other"} })
 	_, first := control(t, servers, "/v1/watch")
 	for _, s := range servers { // the first group's leader may be known before this one has started
-		apitest.New(t).Must("GET", fmt.Sprintf("http://%v/v1/groups/other/status", s.Addr()), "")
+		apitest.New(t).Must("GET", fmt.Sprintf("http://%v/v1/groups/other/status", s.Addr()), "",
+			"Authorization", "Bearer "+token)
 	}
 	_, other := control(t, servers, "/v1/groups/other/watch")
 	other.act(isolate(3))
@@ -317,7 +330,8 @@ func TestHealKeepsOtherCutsAndOtherGroups(t *testing.T) {
 	if cutsAt(servers) != 1 || !first.state.Link(1, 2).Cut {
 		t.Errorf("the permanent cut is not the only one: %v", first.state.Links)
 	}
-	status := apitest.New(t).Must("GET", fmt.Sprintf("http://%v/v1/groups/other/status", servers[2].Addr()), "")
+	status := apitest.New(t).Must("GET", fmt.Sprintf("http://%v/v1/groups/other/status", servers[2].Addr()), "",
+		"Authorization", "Bearer "+token)
 	if strings.Count(status.Body, "expiresInMillis") != 4 {
 		t.Errorf("the other group has lost cuts: %s", status.Body)
 	}
@@ -327,14 +341,15 @@ func TestCommandsNeedTheKeyAndTheOwnPage(t *testing.T) {
 	t.Parallel()
 	servers := startServers(t, 1, hub.Mount, withFaults)
 	r, owner := control(t, servers, "/v1/watch")
-	_, key, _ := strings.Cut(r.URL(), "#key=")
+	key := keyOf(r)
 	for _, presented := range []string{"", "wrong", key[1:], token, readToken} {
-		b := connect(t, r, "/v1/watch", presented, nil)
-		b.awaitLeader(0)
-		b.wantRefusal(write, "open the full URL")
-		if h := b.Header(); h.Caps != 0 || !denial.NeedsControl(h.Why) || bytes.Contains(b.raw, []byte(key)) {
-			t.Errorf("with the key %q, the header is %+v, or the key was sent", presented, h)
-		}
+		connect(t, r, "/v1/watch", presented, nil).wantDenial()
+	}
+	viewer := connect(t, r, "/v1/watch", authz.ViewerKey(r.page.Guard), nil)
+	viewer.awaitLeader(0)
+	viewer.wantRefusal(write, "open the full URL")
+	if h := viewer.Header(); h.Caps != 0 || !denial.NeedsControl(h.Why) || bytes.Contains(viewer.raw, []byte(key)) {
+		t.Errorf("a viewer's header is %+v, or the owner key was sent", h)
 	}
 	for name, options := range map[string]*websocket.DialOptions{
 		"another origin": {HTTPHeader: http.Header{"Origin": {"http://localhost:1"}}},
@@ -347,8 +362,15 @@ func TestCommandsNeedTheKeyAndTheOwnPage(t *testing.T) {
 		}
 	}
 
-	own := http.Header{"Origin": {"http://" + r.Addr()}}
-	typed := connect(t, r, "/v1/attach?address="+servers[0].Addr().String(), key, own)
+	// A typed address gets no token, so its server must need none.
+	open := startServers(t, 1, hub.Mount, func(c *server.Config) { c.Token = "" })[0]
+	path, origin := "/v1/attach?address="+open.Addr().String(), "http://"+r.Addr()
+	apitest.New(t).Must("POST", origin+path, "", "Origin", origin, "Authorization", "Bearer "+key)
+	own := http.Header{"Origin": {origin}}
+	for _, presented := range []string{"", authz.ViewerKey(r.page.Guard)} {
+		connect(t, r, path, presented, own).wantDenial()
+	}
+	typed := connect(t, r, path, key, own)
 	typed.awaitLeader(0)
 	typed.wantRefusal(write, "typed into the page")
 	if got := owner.request(trace.Command{Kind: trace.CommandRead, Key: write.Key}); got != "" {
@@ -360,7 +382,7 @@ func TestControlNeedsTheFullToken(t *testing.T) {
 	t.Parallel()
 	address := startServers(t, 1, hub.Mount, withFaults)[0].Addr().String()
 	for presented, text := range map[string]string{"": "--token-file", readToken: "is read-only",
-		"not-the-token-of-the-cluster": "does not accept it"} {
+		"not-the-token-of-the-cluster": "is not that of the cluster"} {
 		if _, err := startControl(t, presented, address); err == nil || !strings.Contains(err.Error(), text) {
 			t.Errorf("with the token %q: %v", presented, err)
 		}

@@ -4,13 +4,11 @@ package relay
 
 import (
 	"context"
-	"fmt"
 	"net/http"
-	"net/netip"
 
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/web/attachpage"
 	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
@@ -45,8 +43,9 @@ func Start(ctx context.Context, cfg Config) (*Relay, error) {
 		return nil, err
 	}
 	r := &Relay{cluster: cluster}
-	r.page, err = attachpage.Listen(cfg.Access.Listen, cfg.Access.AllowHosts,
-		cfg.Access.AllowOrigins)
+	r.page, err = attachpage.Listen(attachpage.Config{Address: cfg.Access.Listen,
+		Hosts: cfg.Access.AllowHosts, Origins: cfg.Access.AllowOrigins,
+		HasCredential: cfg.Token != "" || tlsconfig.HasCertificate(cfg.Target.TLS)})
 	if err != nil {
 		cluster.Close()
 		return nil, err
@@ -54,12 +53,14 @@ func Start(ctx context.Context, cfg Config) (*Relay, error) {
 
 	// An address that is typed into the page gets neither the token nor the client certificate.
 	r.asked = attach.NewAsked(attach.Config{Build: cfg.Target.Build, Log: cfg.Target.Log},
-		func(req *http.Request) bool { return attach.FromOwnPage(r.page.Guard, req) })
+		r.page.Guard)
 	r.page.Mux.Handle("GET /v1/attach", r.asked)
 	r.page.Mux.Handle("POST /v1/attach", r.asked)
 	r.page.Mux.Handle("GET /{$}", r.localOnly(attachpage.Files))
-	r.page.Mux.Handle("GET /v1/watch", r.localOnly(r.serveWatch))
-	r.page.Mux.Handle("GET "+wire.GroupPath("{name}", "/v1/watch"), r.localOnly(r.serveWatch))
+
+	watch := authz.Stream(r.page.Guard, r.localOnly(r.serveWatch))
+	r.page.Mux.Handle("GET /v1/watch", watch)
+	r.page.Mux.Handle("GET "+wire.GroupPath("{name}", "/v1/watch"), watch)
 	r.page.Start(cfg.Target.Log)
 	return r, nil
 }
@@ -72,9 +73,8 @@ func (r *Relay) serveWatch(w http.ResponseWriter, req *http.Request) {
 // whatever --listen, --allow-host and --allow-origin are.
 func (r *Relay) localOnly(next http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, req *http.Request) {
-		peer := server.Guard{Bind: req.RemoteAddr}
-		if !peer.Near(req) || !address.Loopback(req.Host) ||
-			(req.Header.Get("Origin") != "" && !r.page.Guard.Own(req)) {
+		isOtherPage := req.Header.Get("Origin") != "" && !r.page.Guard.Own(req)
+		if !authz.Local(req) || isOtherPage {
 			respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 				Text: "'raftarium attach' shows this cluster only to its own page on its own " +
 					"machine: open it there at 127.0.0.1, or use an SSH tunnel"})
@@ -85,21 +85,13 @@ func (r *Relay) localOnly(next http.HandlerFunc) http.HandlerFunc {
 }
 
 // Addr returns the address at which a local browser reaches the web UI.
-func (r *Relay) Addr() string {
-	if at, err := netip.ParseAddrPort(r.page.Addr()); err == nil && at.Addr().IsUnspecified() {
-		return fmt.Sprintf("127.0.0.1:%d", at.Port())
-	}
-	return r.page.Addr()
-}
+func (r *Relay) Addr() string { return r.page.Links().Local }
 
-// URL returns the address to open in a browser. With Config.AllowControl its fragment holds the key
-// for commands. Browsers send a fragment to no server, not even in the Referer header.
-func (r *Relay) URL() string {
-	if key := r.cluster.Key(); key != "" {
-		return "http://" + r.Addr() + "/#key=" + key
-	}
-	return "http://" + r.Addr()
-}
+// URL returns the address to open in a browser, with the owner key if one is needed.
+func (r *Relay) URL() string { return r.page.Links().Owner("") }
+
+// NeedsKey reports whether viewers need the key in URL.
+func (r *Relay) NeedsKey() bool { return r.page.Guard.Keys }
 
 // Title describes the cluster.
 func (r *Relay) Title() string { return r.cluster.Title() }

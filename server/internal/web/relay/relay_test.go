@@ -100,7 +100,15 @@ type browser struct {
 	transferTargets []raft.NodeID // of the requested transfers that a leader has begun
 }
 
-func watch(t *testing.T, r *Relay) *browser { return connect(t, r, "/v1/watch?aside", "", nil) }
+// keyOf returns the key in the relay's URL.
+func keyOf(r *Relay) string {
+	_, key, _ := strings.Cut(r.URL(), "#key=")
+	return key
+}
+
+func watch(t *testing.T, r *Relay) *browser {
+	return connect(t, r, "/v1/watch?aside", keyOf(r), nil)
+}
 
 func connect(t *testing.T, r *Relay, path, key string, header http.Header) *browser {
 	conn, _, err := websocket.Dial(t.Context(), "ws://"+r.Addr()+path,
@@ -170,7 +178,8 @@ func TestTheStreamOutlivesTheGivenServer(t *testing.T) {
 	t.Parallel()
 	servers := startServers(t, 3, hub.Mount)
 	put := func(value string) {
-		apitest.New(t).Must("PUT", fmt.Sprintf("http://%v/v1/kv/x", servers[1].Addr()), value)
+		apitest.New(t).Must("PUT", fmt.Sprintf("http://%v/v1/kv/x", servers[1].Addr()), value,
+			"Authorization", "Bearer "+token)
 	}
 	put("first-value")
 	r, err := startRelay(t, servers[0], token)
@@ -195,7 +204,7 @@ func TestAViewerDecidesWhetherPeriodicKeyFramesRepeatEntries(t *testing.T) {
 	testenv.SkipIfShort(t) // the first periodic key frame comes after five seconds
 	t.Parallel()
 	r, plain := control(t, startServers(t, 1, hub.Mount), "/v1/watch")
-	lean := connect(t, r, "/v1/watch?lean", "", nil)
+	lean := connect(t, r, "/v1/watch?lean", keyOf(r), nil)
 	lean.awaitLeader(0)
 	plain.request(trace.Command{Kind: trace.CommandPropose, Key: "k", Value: "1"})
 	index := plain.state.Nodes[0].Commit
@@ -242,10 +251,7 @@ func TestAMissingMountIsNamed(t *testing.T) {
 
 func TestTheTokenServesOnlyTheLocalViewer(t *testing.T) {
 	t.Parallel()
-	s := startServers(t, 1, func(s *server.Server) error {
-		s.Guard().Bind = ":0" // require the token, as on a public address
-		return hub.Mount(s)
-	})[0]
+	s := startServers(t, 1, hub.Mount)[0]
 	if _, err := startRelay(t, s, "wrong"); err == nil || !strings.Contains(err.Error(), "FILE") {
 		t.Errorf("with a wrong token: %v", err)
 	}
@@ -284,7 +290,16 @@ func TestTheTokenServesOnlyTheLocalViewer(t *testing.T) {
 		http.Error(w, `{"error":"no token","outcome":"refused"}`, http.StatusUnauthorized)
 	}))
 	defer typed.Close()
-	if status("POST", "/v1/attach?address="+typed.URL, func(*http.Request) {}); !contacted.Load() {
+	for _, method := range []string{"POST", "GET"} {
+		got := status(method, "/v1/attach?address="+typed.URL, func(*http.Request) {})
+		if got != http.StatusUnauthorized || contacted.Load() {
+			t.Errorf("%s without the key: status %d, contacted: %v", method, got, contacted.Load())
+		}
+	}
+	status("POST", "/v1/attach?address="+typed.URL, func(req *http.Request) {
+		req.Header.Set("Authorization", "Bearer "+keyOf(r))
+	})
+	if !contacted.Load() {
 		t.Error("the typed address was not contacted")
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/server/attach"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/local/rundir"
+	"github.com/raftarium/raftarium/server/internal/web/pagelinks"
 )
 
 // Config holds the settings of a local etcd cluster.
@@ -150,6 +151,9 @@ func (c *Cluster) relays() (all []attach.Relay, err error) {
 
 // Addr returns the address of the web UI.
 func (c *Cluster) Addr() string { return c.page.Addr() }
+
+// Links returns the URLs at which browsers can open the web UI.
+func (c *Cluster) Links() pagelinks.Links { return c.page.Links() }
 
 // Clients returns the members' client addresses, as host:port.
 func (c *Cluster) Clients() []string { return c.dir.Clients }

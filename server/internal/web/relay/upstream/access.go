@@ -5,17 +5,17 @@ package upstream
 
 import (
 	"context"
-	"crypto/subtle"
 	"errors"
 	"fmt"
 	"net/http"
 
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 )
 
-// readOnlyReason returns why a viewer that has presented key may only watch, or "" if it may act.
-func (c *Cluster) readOnlyReason(key string) string {
+// readOnlyReason returns why a viewer may only watch, or "" if it may act.
+func (c *Cluster) readOnlyReason(v authz.Viewer) string {
 	switch {
 	case c.cfg.Typed:
 		return "a cluster whose address was typed into the page can only be watched; to act on " +
@@ -23,7 +23,7 @@ func (c *Cluster) readOnlyReason(key string) string {
 	case !c.cfg.AllowControl:
 		return "'raftarium attach' forwards no commands unless it is started with " +
 			"--allow-control; cuts, elections and snapshots also need --allow-faults on the servers"
-	case subtle.ConstantTimeCompare([]byte(key), []byte(c.key)) != 1:
+	case !v.MayControl():
 		return "to act on this cluster, open the full URL that 'raftarium attach' printed " +
 			"when it was started with --allow-control"
 	}

@@ -7,16 +7,15 @@
 // servers still respond (answers.go).
 //
 // No frame from a viewer is forwarded, and no credential reaches a viewer.
-// With Config.AllowControl, a viewer that presents the key may send commands, which a controller
+// With Config.AllowControl, a viewer with the owner key may send commands, which a controller
 // translates into requests of the HTTP API (controller.go, cuts.go). The receipts for its writes
 // and reads are merged into that viewer's stream (receipts.go).
 //
-// The caller decides which HTTP requests may watch.
+// The caller attaches the guard that authorizes viewers with authz.Stream.
 package upstream
 
 import (
 	"context"
-	"crypto/rand"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -47,8 +46,8 @@ type Config struct {
 	// Typed is set for an address that was typed into the page. Members on other hosts are then not
 	// contacted.
 	Typed bool
-	// AllowControl accepts commands from viewers that present the access key (see Cluster.Key).
-	// Token must not be the read-only token.
+	// AllowControl accepts commands from viewers that present the owner key. Token must not be the
+	// read-only token.
 	AllowControl bool
 	// Print receives status lines for the terminal. It may be nil.
 	Print func(line string)
@@ -59,7 +58,6 @@ type Cluster struct {
 	cfg   Config
 	pool  *endpoint.Pool // tracks the members
 	title string
-	key   string // empty without Config.AllowControl
 
 	ctx     context.Context
 	cancel  context.CancelFunc
@@ -88,7 +86,6 @@ func Connect(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	c.running.Go(func() { pool.Run(c.ctx, membersInterval, func(time.Time) {}) })
 	if cfg.AllowControl {
-		c.key = rand.Text()
 		c.controller(ctx, "", pool)
 	}
 	return c, nil
@@ -210,10 +207,6 @@ func (c *Cluster) enter() bool {
 
 // Title describes the cluster.
 func (c *Cluster) Title() string { return c.title }
-
-// Key returns the secret that a viewer must send as its token to be allowed commands. It is empty
-// without Config.AllowControl.
-func (c *Cluster) Key() string { return c.key }
 
 // Close disconnects the viewers, and releases the cuts that they have made.
 func (c *Cluster) Close() {

@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
@@ -100,10 +101,11 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 	defer cancel()
 	var from wire.Place
 	v.stream, err = viewerconn.Greet(ctx, conn, helloTimeout, func(hello wire.Hello) error {
+		access := authz.NewViewer(nil, req, hello.Token)
 		v.grant(hello.Credit)
-		v.readOnly = c.readOnlyReason(hello.Token)
+		v.readOnly = c.readOnlyReason(access)
 		from, _ = hello.Resumes()
-		return nil
+		return access.Admit()
 	})
 	if err != nil {
 		viewerconn.Refuse(conn, v.stream, closeTimeout, err)
