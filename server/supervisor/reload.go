@@ -45,12 +45,26 @@ func (s *Supervisor) Reload() error {
 	return err
 }
 
+// announceLinks prints the URLs again, because their keys have changed with the token.
+func (s *Supervisor) announceLinks() {
+	links := s.Links()
+	s.news.tell("the token has changed; your new URL is %s", links.Owner(""))
+	if links.ViewerKey != "" {
+		s.news.tell("to let others watch: %s", links.Viewer("?live"))
+	}
+}
+
 // poll reloads changed credential and certificate files, and closes connections that use a revoked
 // token. It runs until the supervisor stops.
 func (s *Supervisor) poll() {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
+	ownerKey := authz.OwnerKey(s.front.guard)
 	for {
+		if key := authz.OwnerKey(s.front.guard); key != ownerKey {
+			ownerKey = key
+			s.announceLinks()
+		}
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
 			s.front.accepted.CloseIf(authz.MatchTokens(revoked))
 		}
