@@ -89,7 +89,7 @@ func (c *cluster) config(id raft.NodeID) server.Config {
 		delete(began, later)
 	}
 	cfg := server.Config{ID: id, Members: began, Joined: joined, Cluster: c.uuid, Secret: "members only",
-		Token: "a token", Dir: filepath.Join(c.dir, id.String()), Raft: raft.DefaultConfig(),
+		Token: "a token", TokenOptional: true, Dir: filepath.Join(c.dir, id.String()), Raft: raft.DefaultConfig(),
 		New: !c.ran[id], Log: slog.New(slog.NewTextHandler(io.Discard, nil))}
 	if c.adjust != nil {
 		c.adjust(&cfg)
