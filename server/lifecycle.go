@@ -140,7 +140,7 @@ func errorLog(l *slog.Logger) *log.Logger {
 
 // newPeers returns the transport to the other servers. groups.Set.Open completes it.
 func (s *Server) newPeers() *peers.Peers {
-	signer := &hmacauth.Signer{Secrets: s.Secrets, NeedsSecret: s.book.NeedsSecret}
+	signer := &hmacauth.Signer{Secrets: s.Secrets}
 	dial := peers.Dialer(s.cfg.ID)
 	return &peers.Peers{Self: peers.Hello{Version: peers.Version, Cluster: s.cfg.Cluster,
 		Group: uint64(s.cfg.Raft.Group), From: s.cfg.ID, Level: peers.Level, Address: s.cfg.own()},

@@ -34,11 +34,6 @@ func (s *Server) TLS() func() *tls.Config {
 	return func() *tls.Config { return s.secure.Client().Clone() }
 }
 
-// NeedsSecret reports whether the server at address (host:port) runs an older release that must be
-// sent the cluster secret itself. Newer releases use an HMAC challenge instead. Use it for
-// hub.Config.NeedsSecret.
-func (s *Server) NeedsSecret(address string) bool { return s.book.NeedsSecret(address) }
-
 // wrapTLS wraps l in a TLS listener if TLS is configured.
 func (s *Server) wrapTLS(l net.Listener) net.Listener {
 	if s.secure == nil {

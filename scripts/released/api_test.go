@@ -25,8 +25,10 @@ var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scr
 // reason. Only names that the latest release's manual does not show belong here. A key is the start
 // of apidiff's finding, after "./".
 var deliberateChanges = map[string]string{
-	"raft/sim.NewestReach: value changed": "it is documented to increase between releases",
-	"server.Config.Forgetful: removed":    "a memory store must be safe without a setting",
+	"raft/sim.NewestReach: value changed":    "it is documented to increase between releases",
+	"server.(*Server).NeedsSecret: removed":  "the secret is never sent",
+	"server/hub.Config.NeedsSecret: removed": "the secret is never sent",
+	"server.Config.Forgetful: removed":       "a memory store must be safe without a setting",
 }
 
 // isDeliberate reports whether deliberateChanges has a line of apidiff's output.

@@ -15,7 +15,6 @@ import (
 // then a rolling downgrade, while a client writes. Each version is leader at some point. With
 // TTLs, a lock is held and a watch is open throughout.
 func TestServersAreUpgradedOneByOne(t *testing.T) {
-	t.Run("0.1", func(t *testing.T) { upgrade(t, v01, "", 0) })
 	t.Run("0.2", func(t *testing.T) { upgrade(t, v02, "", 0) })
 	t.Run("0.2 with a second group", func(t *testing.T) { upgrade(t, v02, "orders", 0) })
 	t.Run("0.3", func(t *testing.T) { upgrade(t, v03, "", 0) })

@@ -67,9 +67,6 @@ type Config struct {
 	Secrets func() []string
 	// Dial opens a connection to a node, as Server.Dial does. Nil means net.Dialer.
 	Dial func(ctx context.Context, network, address string) (net.Conn, error)
-	// NeedsSecret reports whether the node at host:port has an older version, to which the secret
-	// itself must be sent, as Server.NeedsSecret does. Nil means that none has.
-	NeedsSecret func(address string) bool
 	// TLS returns how the next connection to a node is encrypted; nil for no encryption.
 	TLS     func() *tls.Config
 	Store   string
@@ -187,8 +184,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 	h := &Hub{cfg: cfg, epoch: epoch, most: most, work: make(chan func(), 256), ctx: ctx,
 		cancel: cancel, ingests: map[raft.NodeID]*ingest{}, cuts: cutReports{},
 		boot: uint32(epoch.Unix()), epochFixed: make(chan struct{})}
-	h.signer.Secret, h.signer.NeedsSecret = cfg.Secret, cfg.NeedsSecret
-	h.signer.Secrets = cfg.Secrets
+	h.signer.Secret, h.signer.Secrets = cfg.Secret, cfg.Secrets
 	h.past.Capacity = history.ClusterCapacity
 	h.header = trace.Header{Major: trace.Major, Minor: trace.Minor, Kind: trace.Live,
 		Engine: "raftarium", Build: cfg.Build, Origin: "empty", Title: cfg.Title,

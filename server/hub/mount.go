@@ -92,7 +92,7 @@ func (w *mounted) open() *Hub {
 	}
 	w.hub = New(Config{Cluster: server.ClusterOf(w.cfg.Cluster, w.group),
 		Group: w.group, Groups: w.groups, Members: w.members(), Secrets: w.server.Secrets,
-		NeedsSecret: w.server.NeedsSecret, TLS: w.server.TLS(), Dial: w.server.Dial,
+		TLS: w.server.TLS(), Dial: w.server.Dial,
 		Store: w.cfg.Store, Machine: w.machine(), Title: "seen from " + w.cfg.ID.String(),
 		Build: w.cfg.Build, Raft: w.cfg.Raft, May: mayWatch, Log: w.cfg.Log,
 		AwaitViewer: true,

@@ -199,16 +199,15 @@ func (s *Supervisor) submit(cmd trace.Command) error {
 	return nil
 }
 
-func (s *Supervisor) sender() control.Sender { return s.sendWithSecret }
+func (s *Supervisor) sender() control.Sender { return s.sendToNode }
 
-// sendWithSecret sends a request to a node, with the cluster's secret as its token.
-func (s *Supervisor) sendWithSecret(ctx context.Context, id raft.NodeID, method, path string,
+// sendToNode sends a request to a node, signed with the cluster secret.
+func (s *Supervisor) sendToNode(ctx context.Context, id raft.NodeID, method, path string,
 	body []byte) (*http.Response, error) {
 	req, err := http.NewRequestWithContext(ctx, method, "http://"+s.roster.addr(id)+path,
 		bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
-	req.Header.Set("Authorization", "Bearer "+s.secret())
 	return s.asker.Do(req)
 }

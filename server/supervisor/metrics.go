@@ -89,7 +89,6 @@ func (s *Supervisor) metricsOf(ctx context.Context, id raft.NodeID) string {
 	if err != nil {
 		return ""
 	}
-	req.Header.Set("Authorization", "Bearer "+s.secret())
 	res, err := s.asker.Do(req)
 	if err != nil {
 		return ""

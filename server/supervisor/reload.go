@@ -25,14 +25,8 @@ func (s *Supervisor) openCredentials() (err error) {
 	return err
 }
 
-// secret returns the newest cluster secret. It is safe to use right after a rotation, because a
-// node rereads the file when it receives a secret that it does not know.
-func (s *Supervisor) secret() string {
-	if s.credentials == nil {
-		return s.cluster.secret
-	}
-	return s.credentials.Secret.Current()
-}
+// secrets returns the cluster secrets that are valid now, newest first.
+func (s *Supervisor) secrets() []string { return s.credentials.Secret.Values() }
 
 // Reload rereads the secret, token and certificate files immediately. The supervisor and its nodes
 // also reload them automatically within a second of a change. If a file is invalid, Reload returns

@@ -26,6 +26,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/local/rundir"
 	"github.com/raftarium/raftarium/server/internal/transport/peers"
@@ -145,9 +146,10 @@ func Start(cfg Config) (*Supervisor, error) {
 		return nil, err
 	}
 	s := &Supervisor{cfg: cfg, cluster: c, roster: who, starter: childproc.NewStarter(),
-		listener: l, unlock: unlock, asker: peers.NewForwarder(nil, nil),
+		listener: l, unlock: unlock,
 		nodes: map[raft.NodeID]*process{}, cuts: map[wire.Direction]bool{},
 		news: make(news, mostNews), identity: identity}
+	s.asker = peers.NewForwarder(nil, &hmacauth.Signer{Secrets: s.secrets})
 	s.ctx, s.cancel = context.WithCancel(context.Background())
 	if err := s.begin(); err != nil {
 		s.Stop()
@@ -166,7 +168,7 @@ func (s *Supervisor) begin() error {
 		return err
 	}
 	s.hub = hub.New(hub.Config{Cluster: s.cluster.UUID, Members: s.roster.members(),
-		Secrets: s.credentials.Secret.Values, Store: s.cfg.Store, Machine: s.cfg.Machine,
+		Secrets: s.secrets, Store: s.cfg.Store, Machine: s.cfg.Machine,
 		Title: "a local cluster", Build: s.cfg.Build, Raft: s.cfg.Raft, Act: s.Act,
 		Groups: s.knownGroups, Guard: s.front.guard, May: s.front.may, Log: s.cfg.Log})
 	for _, id := range s.roster.ids() {

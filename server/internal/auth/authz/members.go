@@ -11,7 +11,7 @@ import (
 )
 
 // fromMember reports whether a request is authenticated with the cluster secret, either by an HMAC
-// signature or as a bearer token. Older servers and scripts use the bearer token.
+// signature or as a bearer token. Scripts use the bearer token.
 func (g *Guard) fromMember(r *http.Request) bool {
 	if g.checker.Accepted(r) {
 		return true

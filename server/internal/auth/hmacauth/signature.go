@@ -88,8 +88,7 @@ func parseSignature(text string) (c signature) {
 	return c
 }
 
-// ChallengeIn returns the challenge in a response's headers. It returns "" if there is none, as
-// with older servers.
+// ChallengeIn returns the challenge in a response's headers. It returns "" if there is none.
 func ChallengeIn(h http.Header) string {
 	for _, line := range h.Values("WWW-Authenticate") {
 		if text, ok := parameters(line); ok {

@@ -216,38 +216,22 @@ func TestManyRequestsAtOnce(t *testing.T) {
 	}
 }
 
-// TestOnlyAnOlderServerGetsTheSecret uses servers that reject a signature without offering a
-// challenge.
-func TestOnlyAnOlderServerGetsTheSecret(t *testing.T) {
+func TestAServerThatOffersNoChallengeDoesNotGetTheSecret(t *testing.T) {
 	t.Parallel()
 	var got []string
-	older := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	url, c := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		got = append(got, r.Header.Get("Authorization"))
-		if got[len(got)-1] != "Bearer "+secret {
-			w.WriteHeader(http.StatusUnauthorized)
+		w.Header().Set("WWW-Authenticate", "Bearer")
+		w.WriteHeader(http.StatusUnauthorized)
+	}), &hmacauth.Signer{Secret: secret})
+
+	for _, body := range []string{"", "a body"} {
+		got = nil
+		if status := post(t, c, url, body); status != http.StatusUnauthorized {
+			t.Errorf("the body %q: status %d", body, status)
 		}
-	})
-	for _, needs := range []bool{false, true} {
-		var asked string
-		url, c := serve(t, older, &hmacauth.Signer{Secret: secret, NeedsSecret: func(addr string) bool {
-			asked = addr
-			return needs
-		}})
-		want := http.StatusUnauthorized
-		if needs {
-			want = http.StatusOK
-		}
-		for _, body := range []string{"", "a body"} {
-			got = nil
-			if status := post(t, c, url, body); status != want {
-				t.Errorf("the body %q: %d, not %d", body, status, want)
-			}
-			if has := slices.Contains(got, "Bearer "+secret); has != needs {
-				t.Errorf("the body %q: it got %q", body, got)
-			}
-			if "http://"+asked != url {
-				t.Errorf("%s was looked up as %s", url, asked)
-			}
+		if !slices.Equal(got, []string{"Raftarium"}) {
+			t.Errorf("the body %q: the server got %q", body, got)
 		}
 	}
 }

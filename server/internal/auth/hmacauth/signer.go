@@ -19,9 +19,6 @@ type Signer struct {
 	// tries each secret in turn, because during a rotation the other server may accept only one of
 	// them.
 	Secrets func() []string
-	// NeedsSecret reports whether the server at host:port predates HMAC authentication, and must be
-	// sent the secret as a bearer token. If it is nil, the secret is never sent.
-	NeedsSecret func(address string) bool
 
 	mu         sync.Mutex
 	challenges map[string]*challenge // by host:port
@@ -86,14 +83,6 @@ var errChallengeChanges = errors.New("the server's challenge changed at every at
 func (t *transport) send(r *http.Request, secret string) (*http.Response, error) {
 	s, addr := t.signer, r.URL.Host
 	c := s.sign(r, secret)
-	if c.challenge == "" && r.ContentLength != 0 && s.needsSecret(addr) {
-		// This server predates HMAC authentication, so send the secret as a bearer token right
-		// away. The server would reject a signed request, and might close the connection before
-		// reading the body, so that its response is lost. Requests without a body, such as peer
-		// dials, still try HMAC first, and so detect when the server has been upgraded.
-		return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
-	}
-
 	for attempt := 1; ; attempt++ {
 		resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
 		if !refused(resp, err) {
@@ -102,10 +91,9 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 
 		offered := ChallengeIn(resp.Header)
 		s.updateChallenge(addr, c.challenge, offered)
-		legacy := offered == "" && s.needsSecret(addr)
 		// The first attempt proves nothing, because a delayed request can miss the replay window.
 		wrongSecret := attempt > 1 && offered == c.challenge
-		if (offered == "" && !legacy) || wrongSecret {
+		if offered == "" || wrongSecret {
 			return resp, nil
 		}
 
@@ -113,8 +101,6 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 		switch {
 		case r == nil:
 			return resp, nil
-		case legacy:
-			return t.Transport.RoundTrip(withAuthorization(r, "Bearer "+secret))
 		case attempt == maxAttempts:
 			return nil, errChallengeChanges
 		}
@@ -164,10 +150,6 @@ func (s *Signer) prefer(addr, secret string) {
 		s.fallback = map[string]string{}
 	}
 	s.fallback[addr] = secret
-}
-
-func (s *Signer) needsSecret(addr string) bool {
-	return s.NeedsSecret != nil && s.NeedsSecret(addr)
 }
 
 // withAuthorization returns a copy of r with the given Authorization header. A RoundTripper must

@@ -101,10 +101,9 @@ type Book struct {
 	mu       sync.Mutex
 	contacts map[raft.NodeID]*contact
 
-	levels     map[raft.NodeID]uint32 // announced feature levels; see Level
-	legacyAuth map[raft.NodeID]bool   // peers that do not support HMAC authentication
-	dirty      bool                   // there may be changes that are not on disk yet
-	unsaved    chan struct{}          // see Unsaved
+	levels  map[raft.NodeID]uint32 // announced feature levels; see Level
+	dirty   bool                   // there may be changes that are not on disk yet
+	unsaved chan struct{}          // see Unsaved
 
 	saving sync.Mutex // serializes writes of the file; acquired before mu
 	file   bookFile
@@ -119,8 +118,8 @@ const MaxServers = 2 * raft.MaxMembers
 func New(self raft.NodeID, log *slog.Logger, fs store.FS, dir string, onChange func(),
 	settings ...map[raft.NodeID]string) *Book {
 	b := &Book{self: self, log: log, onChange: onChange, contacts: map[raft.NodeID]*contact{},
-		levels: map[raft.NodeID]uint32{}, legacyAuth: map[raft.NodeID]bool{},
-		file: bookFile{fs: fs, dir: dir}, unsaved: make(chan struct{}, 1)}
+		levels: map[raft.NodeID]uint32{},
+		file:   bookFile{fs: fs, dir: dir}, unsaved: make(chan struct{}, 1)}
 	for _, known := range settings {
 		for id, addr := range known {
 			if addr != "" {

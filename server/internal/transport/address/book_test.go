@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"log/slog"
+	"os"
+	"path/filepath"
 	"sync"
 	"testing"
 	"time"
@@ -149,11 +151,7 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	b := testBook(dir, func() {})
 	b.LearnLevel(2, 1)
 	b.LearnLevel(3, 1)
-	b.LearnAuthMethod(2, false)
 	b.Save()
-	if !b.NeedsSecret("settled:2") || b.NeedsSecret("settled:4") {
-		t.Error("not only S2 needs the secret")
-	}
 	b.LearnLevel(3, 0)
 	b.Save()
 	b = testBook(dir, func() {})
@@ -167,15 +165,30 @@ func TestLevelsOutliveAServer(t *testing.T) {
 	if got := b.Address(2); got != "settled:2" {
 		t.Errorf("S2 is looked for at %q", got)
 	}
-	if !b.NeedsSecret("settled:2") {
-		t.Error("after a restart S2 does not need the secret")
+}
+
+// Release 0.12 sends the plain secret to a peer whose entry lacks the field.
+func TestEverySavedPeerHasTheFieldProof(t *testing.T) {
+	dir := t.TempDir()
+	path := filepath.Join(dir, fileName)
+	const unmarked = `{"2":{"address":"moved:2","peers":"settled:2"},"3":{"address":"","level":4}}`
+	if err := os.WriteFile(path, []byte(unmarked), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	b.LearnAuthMethod(2, true)
-	b.Save()
-	b = testBook(dir, func() {})
+
+	b := testBook(dir, func() {})
 	b.Load()
-	if b.NeedsSecret("settled:2") {
-		t.Error("S2 needs the secret after it was upgraded")
+	select {
+	case <-b.Unsaved():
+	default:
+		t.Error("the book does not ask to be saved")
+	}
+	b.Save()
+
+	const want = `{"2":{"address":"moved:2","peers":"settled:2","proof":true},` +
+		`"3":{"address":"","level":4,"proof":true}}` + "\n"
+	if got, err := os.ReadFile(path); err != nil || string(got) != want {
+		t.Errorf("the file has %s, %v", got, err)
 	}
 }
 

@@ -25,13 +25,14 @@ const maxFileSize = MaxServers * (2*maxLength + 100)
 
 // savedPeer is one entry of the addresses file. Address is normally the last working address of the
 // peer; see contact.addressToSave. The field Peers is the address that --peers or --joined
-// specified at the time of saving. Both are empty if only the feature level (Level) is saved. The
-// field Proof is false if the peer is known to use a bearer token instead of HMAC.
+// specified at the time of saving. Both are empty if only the feature level (Level) is saved.
 type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
 	Level   uint32 `json:"level,omitempty"`
-	Proof   bool   `json:"proof,omitempty"`
+	// Proof is always saved as true. After a downgrade, release 0.12 would send the cluster secret
+	// in plain text to a peer whose entry lacks it.
+	Proof bool `json:"proof,omitempty"`
 }
 
 // bookFile is the location of a Book's file. The zero value disables persistence.
@@ -62,8 +63,8 @@ func (b *Book) Load() {
 		if n.Level > 0 && len(b.levels) < MaxServers {
 			b.levels[id] = n.Level
 		}
-		if !n.Proof && len(b.legacyAuth) < MaxServers {
-			b.legacyAuth[id] = true
+		if !n.Proof {
+			b.requestSave()
 		}
 
 		if id == b.self || CheckKnown(id, n.Address) != nil || len(b.contacts) >= MaxServers {
@@ -124,7 +125,7 @@ func (b *Book) Save() {
 		}
 	}
 	for id, n := range all {
-		n.Proof = !b.legacyAuth[id]
+		n.Proof = true
 		all[id] = n
 	}
 	b.mu.Unlock()

@@ -32,8 +32,6 @@ func DescribeError(err error) string {
 		return other.Error()
 	case errors.Is(err, errWrongSecret):
 		return errWrongSecret.Error()
-	case errors.Is(err, errNoHMAC):
-		return errNoHMAC.Error()
 	case errors.Is(err, ErrPingTimeout):
 		return ErrPingTimeout.Error()
 	case errors.As(err, &closed) && closed.Reason != "":
@@ -76,10 +74,7 @@ const maxErrorBody = 4 << 10
 
 // handshakeError converts the HTTP response to a failed websocket upgrade into an error.
 func handshakeError(resp *http.Response) error {
-	if resp.StatusCode == http.StatusUnauthorized {
-		if hmacauth.ChallengeIn(resp.Header) == "" {
-			return errNoHMAC
-		}
+	if resp.StatusCode == http.StatusUnauthorized && hmacauth.ChallengeIn(resp.Header) != "" {
 		return errWrongSecret
 	}
 	var b wire.ErrorBody

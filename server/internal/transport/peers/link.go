@@ -101,11 +101,6 @@ func (l *link) enqueueAfter(m raft.Message, last *raft.Index) trace.DropWhy {
 // errWrongSecret means that the peer rejected this server's cluster secret.
 var errWrongSecret = errors.New("it has a different secret: all members need the same one")
 
-// errNoHMAC means that the peer does not support HMAC authentication. This server sends the plain
-// secret to such a peer only after the peer has connected and presented the secret itself.
-var errNoHMAC = errors.New("it has an older version, which needs the secret itself: upgrade it, " +
-	"or let it connect to this server first")
-
 // run connects and sends messages until ctx is canceled. It redials with exponential backoff.
 func (l *link) run(ctx context.Context) {
 	backoff := minDialBackoff

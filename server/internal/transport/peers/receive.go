@@ -17,7 +17,6 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
@@ -133,7 +132,6 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	p.Book.LearnAuthMethod(raft.NodeID(from), hmacauth.UsesScheme(r))
 	keepalive := wsconn.ForReceiver()
 	conns := &p.inbound
 	if r.URL.Query().Get("lane") == priorityLane {
