@@ -15,12 +15,12 @@ import (
 	"syscall"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/raftarium/raftarium/internal/lab/levels"
 	"github.com/raftarium/raftarium/internal/lab/runner/native"
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
 	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
-	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/outfile"
 	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
@@ -46,8 +46,9 @@ func labCommand() *cobra.Command {
 			"it breaks a rule, the run is minimized, explained and shown in the web UI.",
 			"PATH is a checkout of the MIT 6.5840 labs, a Go program that speaks Maelstrom's "+
 				"lin-kv protocol, or a JavaScript file from the web UI's levels. These run in a "+
-				"sandbox, without access to files or the network. COMMAND is any other program "+
-				"that speaks Maelstrom's protocol. It runs unsandboxed, with your permissions.",
+				"sandbox, without access to files or the network. Any other PATH is refused.",
+			"COMMAND, after --, is any other program that speaks Maelstrom's protocol. It runs "+
+				"without a sandbox, with your permissions.",
 			"The exit status is 0 if nothing was found, 3 if a rule was broken, and 1 if the "+
 				"program could not be tested."),
 		Example: `  raftarium lab ~/6.5840
@@ -111,10 +112,11 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 		return exit.Invalid(errors.New("the program is missing: name its directory, or put its " +
 			"command after --"))
 	case len(args) > 1:
-		return exit.Usagef("%q follows %q: name one path, or put the whole command after --",
-			args[1], args[0])
+		return exit.Usagef("%q follows %q: name one path, or put the whole command after --, "+
+			"which runs it without a sandbox", args[1], args[0])
 	default:
 		o.Target.Path = args[0]
+		o.Target.Flags = givenFlags(cmd)
 	}
 
 	if o.ShardIndex, o.ShardCount, err = parseShard(o.Shard); err != nil {
@@ -156,6 +158,33 @@ func (o *labOptions) parse(cmd *cobra.Command, args []string) (err error) {
 
 	o.Target.CacheDir = wasmcache.Dir()
 	return cmp.Or(o.checkOutput(&o.JUnit), o.checkOutput(&o.Record))
+}
+
+// givenFlags returns the flags on the command line, as the words of another command line.
+func givenFlags(cmd *cobra.Command) (words []string) {
+	cmd.Flags().Visit(func(f *pflag.Flag) {
+		if settingSource(cmd, f.Name) != "" {
+			return // from the environment or the settings file
+		}
+
+		name := "--" + f.Name
+		if list, ok := f.Value.(pflag.SliceValue); ok {
+			for _, value := range list.GetSlice() {
+				words = append(words, name, value)
+			}
+			return
+		}
+
+		switch value := f.Value.String(); f.NoOptDefVal {
+		case "":
+			words = append(words, name, value)
+		case value:
+			words = append(words, name)
+		default:
+			words = append(words, name+"="+value)
+		}
+	})
+	return words
 }
 
 // checkOutput applies --force to the file of --junit or --record. It returns an error if the file
@@ -231,8 +260,8 @@ func (o *labOptions) writeSkeleton(cmd *cobra.Command, args []string) error {
 		return err
 	}
 
-	fmt.Fprintf(cmd.OutOrStdout(), "Wrote %s. Test it with: raftarium lab --watch %s\n", name,
-		humanize.Shell(name))
+	fmt.Fprintf(cmd.OutOrStdout(), "Wrote %s. Test it with: %s\n", name,
+		target.UnsandboxedCommand([]string{"--watch"}, name))
 	return nil
 }
 

@@ -64,7 +64,7 @@ func (c *command) whyNoShim() string {
 		return "the Python shim needs CPython: use python3 for virtual time"
 	case slices.Contains([]string{"uv", "poetry", "pipenv", "pdm", "hatch"}, name):
 		return fmt.Sprintf("%s starts the interpreter: for virtual time, use "+
-			"'%[1]s run raftarium lab SCRIPT'", name)
+			"'%[1]s run raftarium lab -- SCRIPT'", name)
 	}
 	return "only Python and Node.js scripts have a shim for virtual time"
 }

@@ -51,9 +51,8 @@ func (s *Script) Edited(source string) (step.Program, error) {
 // Close releases the program and its JavaScript engine.
 func (s *Script) Close() error { return errors.Join(s.Program.Close(), s.engine.Close()) }
 
-// BuildScript is like Build, but fails unless the target is a Script. It never starts a program
-// outside the sandbox. It accepts the same files as the page's import (transfer.js). The level
-// selects the code if the file is exported work.
+// BuildScript is like Build, but fails unless the target is a Script. It accepts the same files as
+// the page's import (transfer.js). The level selects the code if the file is exported work.
 func (t *Target) BuildScript(ctx context.Context, level levels.Level) (step.Program, error) {
 	text, err := readText(t.Path)
 	if err != nil {
@@ -121,9 +120,10 @@ func describe(path string, err error) error {
 var (
 	mentionsServer = regexp.MustCompile(`\bextends\s+Server\b`)
 	extendsServer  = regexp.MustCompile(`(?m)^\s*class\s+\w+\s+extends\s+Server\s*\{`)
-	// providesServer matches what a program for Node.js needs if it has its own class Server.
-	providesServer = regexp.MustCompile(
-		`(?m)\b(class|function|const|let|var)\s+Server\b|\brequire\s*\(|^\s*import\b`)
+	// providesServer matches a declaration or an import of Server, which a program for Node.js
+	// needs if it has its own class of that name.
+	providesServer = regexp.MustCompile(`\b(class|function|const|let|var|import)\s+Server\b|` +
+		`\bServer\s*(,[\w\s,:]*)?\}\s*(=|from\b)`)
 )
 
 // isScript reports whether the file at path is meant to be a Script: it has the marker in any

@@ -68,6 +68,7 @@ func TestProgramsForNodeAreNotScripts(t *testing.T) {
 		"#!/usr/bin/env node\nprocess.stdin.resume()\n",
 		"class Server {}\nclass Raft extends Server {}\n",
 		"const { Server } = require('./server')\nclass Raft extends Server {}\n",
+		"import { Server, log } from './server.js'\nclass Raft extends Server {}\n",
 		"import Server from './server.js'\nclass Raft extends Server {}\n",
 	} {
 		path := writeScript(t, content)

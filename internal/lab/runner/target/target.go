@@ -21,8 +21,9 @@ import (
 
 // Target is the program to test, given either as a path or as a command line.
 type Target struct {
-	Path    string
-	Command []string
+	Path    string   // runs in a sandbox, or not at all
+	Command []string // runs with the user's permissions
+	Flags   []string // the flags of 'raftarium lab', for a command that an error suggests
 	native.Options
 }
 
@@ -35,17 +36,17 @@ func (t *Target) Build(ctx context.Context) (step.Program, error) {
 	info, err := os.Stat(t.Path)
 	if err != nil {
 		return nil, fmt.Errorf("%s was not found: name your checkout of the course or a Go "+
-			"program's directory, or put a command after --", t.Path)
+			"program's directory, or put a command after --, which runs it without a sandbox",
+			t.Path)
 	}
 
 	dir := t.Path
 	if !info.IsDir() {
 		if filepath.Ext(t.Path) != ".go" {
-			if isScript(t.Path) {
-				return t.BuildScript(ctx, levels.Final())
+			if !isScript(t.Path) {
+				return nil, t.refusal()
 			}
-			path, _ := filepath.Abs(t.Path) // a bare name would be looked up in PATH
-			return native.Open(ctx, []string{path}, t.Options)
+			return t.BuildScript(ctx, levels.Final())
 		}
 		dir = filepath.Dir(t.Path)
 	}
@@ -83,8 +84,9 @@ func (t *Target) buildGo(ctx context.Context, dir string) (step.Program, error) 
 		return nil, fmt.Errorf("%s has neither of the two interfaces that the lab supports: a "+
 			"solution of the MIT 6.5840 lab, whose func Make takes []*labrpc.ClientEnd, or a "+
 			"program with func main that speaks Maelstrom's lin-kv protocol. Put a program in "+
-			"another language after --, as in 'raftarium lab -- python3 raft.py'. A Raft library "+
-			`with another interface needs an adapter: see "Other interfaces" in docs/lab.md`, dir)
+			"another language after --, as in 'raftarium lab -- python3 raft.py'; it then runs "+
+			"without a sandbox. A Raft library with another interface needs an adapter: see "+
+			`"Other interfaces" in docs/lab.md`, dir)
 	}
 	return wasi.Open(ctx, dir, t.CacheDir)
 }

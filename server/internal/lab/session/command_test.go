@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
+	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/lab/report"
 
 	"github.com/raftarium/raftarium/internal/testenv"
@@ -102,11 +103,12 @@ func doesNotCompile(t *testing.T, command func(...string) *exec.Cmd) {
 func watches(t *testing.T, command func(...string) *exec.Cmd) {
 	testenv.Python(t)
 	dir := t.TempDir()
-	if text, err := command("lab", "--new", "python", dir).CombinedOutput(); err != nil {
-		t.Fatalf("%v: %s", err, text)
-	}
 	script := filepath.Join(dir, "raft.py")
-	cmd := command("lab", "--watch", "--no-page", "--", "python3", script)
+	hint, err := command("lab", "--new", "python", dir).CombinedOutput()
+	if err != nil || !strings.Contains(string(hint), humanize.Shell("--watch", "--", script)) {
+		t.Fatalf("%v: %s", err, hint)
+	}
+	cmd := command("lab", "--watch", "--no-page", "--", script)
 	pipe, err := cmd.StdoutPipe()
 	if cmd.Stderr = cmd.Stdout; err != nil || cmd.Start() != nil {
 		t.Fatal("the command did not start")
@@ -152,6 +154,8 @@ func refuses(t *testing.T, command func(...string) *exec.Cmd) {
 		{[]string{"--level", "1", empty}, 1, "is not a file"},
 		{[]string{empty}, 1, "has neither of the two interfaces that the lab supports"},
 		{[]string{filepath.Join(empty, "missing")}, 1, "was not found"},
+		{[]string{"--step", "--seeds=5", "--env", "A=b", "--env=C=d", "--verbose=false", os.Args[0]}, 1,
+			"raftarium lab --env A=b --env C=d --seeds 5 --step --verbose=false -- "},
 		{[]string{"--", "sh", "-c", "echo hello"}, 1, "init"},
 	} {
 		cmd := command(append([]string{"lab"}, c.args...)...)
