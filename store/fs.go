@@ -47,9 +47,16 @@ type Handle interface {
 }
 
 // OS returns the operating system's file system. On systems without file locks, Lock always
-// succeeds. If the process runs as root, new files and directories get the owner of the directory
-// that contains them, so that a server that runs as that user can still open its store.
+// succeeds. New files have the mode 0600 and new directories 0700; existing ones keep their modes.
+// If the process runs as root, new files and directories get the owner of the directory that
+// contains them, so that a server that runs as that user can still open its store.
 func OS() FS { return osFS{} }
+
+// A store contains the application's data, so only its owner has access, whatever the umask is.
+const (
+	fileMode = 0o600
+	dirMode  = 0o700
+)
 
 type osFS struct{}
 
@@ -66,14 +73,14 @@ func (o osFS) MkdirAll(dir string) error {
 			return err
 		}
 	}
-	if err := fileowner.Mkdir(dir, 0o750); err != nil {
-		return os.MkdirAll(dir, 0o750) // somebody else has just made it, or it is a file
+	if err := fileowner.Mkdir(dir, dirMode); err != nil {
+		return os.MkdirAll(dir, dirMode) // somebody else has just made it, or it is a file
 	}
 	return o.SyncDir(above)
 }
 
 func (osFS) Create(name string) (Handle, error) {
-	f, err := openFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o640)
+	f, err := openFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, fileMode)
 	return wrap(f, err)
 }
 
@@ -113,7 +120,7 @@ func (osFS) List(dir string) ([]string, error) {
 func (osFS) SyncDir(dir string) error { return syncDir(dir) }
 
 func (osFS) Lock(name string) (io.Closer, error) {
-	f, err := openFile(name, os.O_RDWR|os.O_CREATE, 0o640)
+	f, err := openFile(name, os.O_RDWR|os.O_CREATE, fileMode)
 	if err != nil {
 		return nil, err
 	}

@@ -69,11 +69,6 @@ func OpenFile(name string, flag int, perm os.FileMode) (f *os.File, err error) {
 	return f, err
 }
 
-// Create is like os.Create.
-func Create(name string) (*os.File, error) {
-	return OpenFile(name, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o666)
-}
-
 // WriteFile is like os.WriteFile.
 func WriteFile(name string, data []byte, perm os.FileMode) error {
 	return retry(func() error { return os.WriteFile(name, data, perm) }, maxDeniedWait)

@@ -30,7 +30,7 @@ func TestEveryOperationWaitsForAReader(t *testing.T) {
 		"remove its directory": func(held, _ string) error { return RemoveAll(filepath.Dir(held)) },
 		"write it":             func(held, _ string) error { return WriteFile(held, nil, 0o600) },
 		"truncate it": func(held, _ string) error {
-			f, err := Create(held)
+			f, err := OpenFile(held, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 			if err != nil {
 				return err
 			}

@@ -125,7 +125,7 @@ func (c *cluster) differs(now *cluster) string {
 
 // write makes cluster.json say what is so now.
 func (c *cluster) write(dir string) error {
-	return rundir.WriteSettings(filepath.Join(dir, "cluster.json"), c, 0o644)
+	return rundir.WriteSettings(filepath.Join(dir, "cluster.json"), c)
 }
 
 // readHeld reads what cluster.json says; nil when there is none.

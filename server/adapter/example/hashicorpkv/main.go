@@ -63,8 +63,13 @@ func main() {
 // start starts a node, or restarts it from the state in dir.
 func start(id int, urls []string, peers []raft.ServerAddress, trans raft.Transport,
 	dir string) (*server, error) {
+	// The library's snapshots are readable by everyone who can enter the directory.
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+
 	s := &server{urls: urls}
-	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard) // this also creates dir
+	snaps, err := raft.NewFileSnapshotStore(dir, 2, io.Discard)
 	if err != nil {
 		return nil, err
 	}

@@ -28,7 +28,7 @@ func Lock(dir string) (unlock func(), err error) {
 		return nil, fmt.Errorf("making the data directory %s: %w", dir, err)
 	}
 	path := filepath.Join(dir, lockName)
-	f, err := fileowner.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o644)
+	f, err := fileowner.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
 		return nil, fmt.Errorf("opening %s: %w", path, err)
 	}
@@ -74,13 +74,14 @@ func ReadSettings(path string, v any) error {
 	return nil
 }
 
-// WriteSettings atomically replaces a settings file with the JSON encoding of v.
-func WriteSettings(path string, v any, perm os.FileMode) error {
+// WriteSettings atomically replaces a settings file with the JSON encoding of v. Only the owner
+// can read the file.
+func WriteSettings(path string, v any) error {
 	text, err := json.MarshalIndent(v, "", "  ")
 	if err != nil {
 		return err
 	}
-	return store.WriteWhole(path, append(text, '\n'), perm)
+	return store.WriteWhole(path, append(text, '\n'), 0o600)
 }
 
 // Damaged returns the error for an invalid settings file, with advice on how to recover.

@@ -96,7 +96,7 @@ func (d *dataDir) read(nodes int, ports childproc.Ports) error {
 }
 
 func (d *dataDir) write() error {
-	return rundir.WriteSettings(d.file(), d, 0o600)
+	return rundir.WriteSettings(d.file(), d)
 }
 
 // freeClients replaces each client address whose port another process is using.

@@ -85,7 +85,9 @@ func (c *Cluster) launch(p *member) error {
 
 // start starts a member's process. The caller must hold c.mu.
 func (c *Cluster) start(p *member) error {
-	log, err := inuse.Create(c.dir.path(p.id.String() + ".log"))
+	// The log is private, because it may quote requests.
+	log, err := inuse.OpenFile(c.dir.path(p.id.String()+".log"),
+		os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
 		return fmt.Errorf("making the log of %v: %w", p.id, err)
 	}
