@@ -11,7 +11,6 @@ package endpoint
 import (
 	"context"
 	"crypto/tls"
-	"net"
 	"net/http"
 	"net/url"
 	"slices"
@@ -22,7 +21,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -50,6 +48,7 @@ type Options struct {
 // Pool holds what a client knows about the servers of one cluster. It is safe for concurrent use.
 type Pool struct {
 	// HTTP follows no redirects and ignores HTTP_PROXY, so the token goes only to known addresses.
+	// It sends nothing but a health check to a server that expects TLS; see package tlscheck.
 	HTTP *http.Client
 
 	opt       Options
@@ -71,17 +70,11 @@ func New(seeds []string, opt Options) *Pool {
 		wake: make(chan struct{}, 1), news: make(chan struct{})}
 	p.token.file, p.token.current = opt.TokenFile, opt.Token
 	p.HTTP = &http.Client{
-		Transport: tokenTransport{token: &p.token, Transport: &http.Transport{
-			DialContext:         testhook.Dialer(0, &net.Dialer{Timeout: opt.DialTimeout}),
-			MaxIdleConnsPerHost: 256,
-			IdleConnTimeout:     time.Minute,
-			TLSHandshakeTimeout: opt.DialTimeout,
-		}},
+		Transport: tokenTransport{token: &p.token, RoundTripper: p.newTransport()},
 		CheckRedirect: func(*http.Request, []*http.Request) error {
 			return http.ErrUseLastResponse
 		},
 	}
-	p.configureTLS()
 	p.changed = make(chan struct{})
 	p.known, p.servers = slices.Clone(seeds), map[string]*server{}
 	for _, addr := range seeds {

@@ -9,9 +9,11 @@ import (
 	"maps"
 	"net/http"
 	"net/http/httptrace"
+	"regexp"
 	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
+	"github.com/raftarium/raftarium/server/internal/transport/tlscheck"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -160,6 +162,9 @@ func (e *StatusError) UnknownGroup() bool {
 // a proxy that forwards only some paths.
 func (e *StatusError) fromProxy() bool { return e.Outcome == "" && e.Status < 500 }
 
+// plainToTLS matches what net/http, nginx and Apache respond to plain HTTP on a TLS port.
+var plainToTLS = regexp.MustCompile(`HTTPS server|HTTPS port|SSL-enabled server port`)
+
 // ResponseError converts an unsuccessful response from an address into an error. header may be nil.
 func ResponseError(addr string, status int, header http.Header, body []byte) *StatusError {
 	e := &StatusError{Status: status}
@@ -179,10 +184,13 @@ func ResponseError(addr string, status int, header http.Header, body []byte) *St
 		text += ", so no Raftarium cluster is published under that path"
 	case notFound:
 		text += ", so it is not a server of a Raftarium cluster"
+	case tlscheck.RedirectsToTLS(status, header):
+		text += fmt.Sprintf(" with a redirect to %q, because it uses TLS", location)
+		e.WantsTLS = true
 	case location != "":
 		text += fmt.Sprintf(" with a redirect to %q, which is not followed", location)
-	case status == http.StatusBadRequest && bytes.Contains(body, []byte("HTTPS server")):
-		text, e.WantsTLS = text+", because it uses TLS", true // the reply of net/http
+	case status == http.StatusBadRequest && plainToTLS.Match(body):
+		text, e.WantsTLS = text+", because it uses TLS", true
 	}
 	e.ErrorBody.Error, e.Raw = text, true
 	return e

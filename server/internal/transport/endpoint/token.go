@@ -6,6 +6,7 @@ import (
 	"sync"
 
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
+	"github.com/raftarium/raftarium/server/internal/transport/tlscheck"
 )
 
 // A pool keeps its token until a server rejects it, and only then reads Options.TokenFile again.
@@ -61,15 +62,15 @@ func (p *Pool) ReplaceToken(rejected string) bool {
 
 // tokenTransport repeats a request once with another token if the response has status 401. That is
 // safe for every request, because a server checks the token before anything else. It embeds
-// http.Transport so that http.Client.CloseIdleConnections still works.
+// its transport so that http.Client.CloseIdleConnections still works.
 type tokenTransport struct {
-	*http.Transport
+	tlscheck.RoundTripper
 	token *rotatingToken
 }
 
 // RoundTrip implements http.RoundTripper.
 func (t tokenTransport) RoundTrip(r *http.Request) (*http.Response, error) {
-	resp, err := t.Transport.RoundTrip(r)
+	resp, err := t.RoundTripper.RoundTrip(r)
 	rejected, sent := strings.CutPrefix(r.Header.Get("Authorization"), "Bearer ")
 	if err != nil || resp.StatusCode != http.StatusUnauthorized || !sent {
 		return resp, err
@@ -86,7 +87,7 @@ func (t tokenTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 			return nil, err
 		}
 	}
-	resp, err = t.Transport.RoundTrip(again)
+	resp, err = t.RoundTripper.RoundTrip(again)
 	if err == nil && resp.StatusCode != http.StatusUnauthorized {
 		t.token.use(token)
 	}
