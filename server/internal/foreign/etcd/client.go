@@ -39,7 +39,7 @@ type route func(c *Client, ctx context.Context, at, token string, r *request) er
 
 // New returns a client. It connects when it is first used.
 func New(opt Options) *Client {
-	c := &Client{shared: &shared{opt: opt}, conns: newConnections(opt.TLS)}
+	c := &Client{shared: &shared{opt: opt}, conns: newConnections(&opt)}
 	c.auth.ctx, c.auth.cancel = context.WithCancel(context.Background())
 	for _, at := range opt.Trusted {
 		c.Trust(at)
@@ -50,7 +50,7 @@ func New(opt Options) *Client {
 // Fork returns a client that shares the auth token of c but opens its own connections. Through a
 // load balancer, new connections may reach a different member. The fork must be closed before c.
 func (c *Client) Fork() *Client {
-	return &Client{shared: c.shared, conns: newConnections(c.opt.TLS), fork: true}
+	return &Client{shared: c.shared, conns: newConnections(&c.opt), fork: true}
 }
 
 // Close closes the client's connections. The client cannot be used afterwards.

@@ -2,7 +2,6 @@ package etcd
 
 import (
 	"context"
-	"crypto/tls"
 	"errors"
 	"io"
 	"net"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
+	"github.com/raftarium/raftarium/server/internal/transport/tlscheck"
 )
 
 // maxResponse limits the size of a response, in bytes. A status has less than 10 KB, and the
@@ -23,28 +23,35 @@ const maxResponse = 2 << 20
 // close them all: http.Transport only closes idle connections, and a connection with a
 // just-cancelled stream is not idle yet.
 type connections struct {
-	http1, http2 *http.Transport
+	http1, http2 tlscheck.RoundTripper
 
 	mu     sync.Mutex
 	open   map[*trackedConn]struct{}
 	closed bool
 }
 
-func newConnections(conf *tls.Config) *connections {
+func newConnections(opt *Options) *connections {
 	c := &connections{open: map[*trackedConn]struct{}{}}
 	// HTTP proxies and redirects are not used, because either would receive the auth token.
 	transport := func() *http.Transport {
-		return &http.Transport{DialContext: c.dial, TLSClientConfig: conf.Clone(),
+		return &http.Transport{DialContext: c.dial, TLSClientConfig: opt.TLS.Clone(),
 			Protocols: &http.Protocols{}, IdleConnTimeout: time.Minute,
 			TLSHandshakeTimeout: 5 * time.Second}
 	}
-	c.http1, c.http2 = transport(), transport()
-	c.http1.Protocols.SetHTTP1(true)
-	c.http2.Protocols.SetHTTP2(true)
-	c.http2.Protocols.SetUnencryptedHTTP2(true)
+	http1, http2 := transport(), transport()
+	http1.Protocols.SetHTTP1(true)
+	http2.Protocols.SetHTTP2(true)
+	http2.Protocols.SetUnencryptedHTTP2(true)
 	// A request that times out leaves its HTTP/2 connection open, so pings must detect a dead one.
-	c.http2.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second,
+	http2.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second,
 		PingTimeout: 2 * time.Second}
+
+	c.http1, c.http2 = http1, http2
+	if opt.User != "" {
+		// The token is sent to every member, including one that has been restarted with TLS.
+		c.http1 = tlscheck.Wrap(http1, func(*url.URL) string { return "/version" })
+		c.http2 = tlscheck.WrapHTTP2(http2)
+	}
 	return c
 }
 
@@ -89,7 +96,7 @@ func (t *trackedConn) Close() error {
 }
 
 // roundTrip sends a request and reads the whole response, including its trailers.
-func roundTrip(t *http.Transport, r *http.Request) (*http.Response, []byte, error) {
+func roundTrip(t http.RoundTripper, r *http.Request) (*http.Response, []byte, error) {
 	client := http.Client{Transport: t, CheckRedirect: probe.NoRedirect}
 	res, err := client.Do(r)
 	if err != nil {

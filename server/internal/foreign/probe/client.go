@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
+	"github.com/raftarium/raftarium/server/internal/transport/tlscheck"
 )
 
 // maxResponse limits the size of a response in bytes. A server's status is smaller than 100 KB.
@@ -35,18 +36,27 @@ type Client struct {
 	// it.
 	Identify func(ctx context.Context, anonymous *Client, at string) error
 
-	http       *http.Client
-	token      *Token   // nil unless UseToken was called
-	identified sync.Map // the set of URLs at which Identify has succeeded
+	http       *http.Client // for requests without credentials
+	checked    *http.Client // for requests with credentials; see package tlscheck
+	token      *Token       // nil unless UseToken was called
+	identified sync.Map     // the set of URLs at which Identify has succeeded
 }
 
 // NewClient returns a client that connects on first use. It uses no HTTP proxy and follows no
 // redirects, because either would receive the credentials.
 func NewClient(program string, conf *tls.Config) *Client {
-	transport := NewTransport(conf)
-	transport.IdleConnTimeout = time.Minute
+	transport := func() *http.Transport {
+		t := NewTransport(conf)
+		t.IdleConnTimeout = time.Minute
+		return t
+	}
+	// Identify has usually ruled out TLS, but a server may have been restarted with TLS since then.
+	// Any response will do for the check, including status 404.
+	checked := tlscheck.Wrap(transport(), func(*url.URL) string { return "/healthz" })
+
 	return &Client{Program: program,
-		http: &http.Client{Transport: transport, CheckRedirect: NoRedirect}}
+		http:    &http.Client{Transport: transport(), CheckRedirect: NoRedirect},
+		checked: &http.Client{Transport: checked, CheckRedirect: NoRedirect}}
 }
 
 // NewTransport returns a transport without an HTTP proxy. conf may be nil.
@@ -64,7 +74,10 @@ func NewTransport(conf *tls.Config) *http.Transport {
 func NoRedirect(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 
 // Close closes idle connections. The client remains usable.
-func (c *Client) Close() { c.http.CloseIdleConnections() }
+func (c *Client) Close() {
+	c.http.CloseIdleConnections()
+	c.checked.CloseIdleConnections()
+}
 
 // Get requests at+path and unmarshals the JSON response into result. It accepts status 200 and any
 // status codes passed as the last arguments, because some products send a valid report with an
@@ -118,11 +131,13 @@ func (c *Client) get(ctx context.Context, at, path string, result any, also []in
 	if err != nil {
 		return err
 	}
+	client := c.http
 	if c.Authorize != nil {
 		c.Authorize(r)
+		client = c.checked
 	}
 
-	res, err := c.http.Do(r)
+	res, err := client.Do(r)
 	if err != nil {
 		var outer *url.Error // url.Error repeats the URL, which explain adds itself
 		if errors.As(err, &outer) {
