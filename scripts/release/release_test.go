@@ -118,13 +118,19 @@ func start(t *testing.T, root string) (url string, stop func()) {
 }
 
 // request retries an HTTP request until the server has a leader, and returns the response body.
-func request(t *testing.T, method, url, body string) string {
+// It sends the token of the installation at root.
+func request(t *testing.T, root, method, url, body string) string {
 	t.Helper()
+	token, err := os.ReadFile(filepath.Join(root, "etc/raftarium/token"))
+	if err != nil {
+		t.Fatal(err)
+	}
 	for range time.Tick(50 * time.Millisecond) {
 		req, err := http.NewRequestWithContext(t.Context(), method, url, strings.NewReader(body))
 		if err != nil {
 			t.Fatal(err)
 		}
+		req.Header.Set("Authorization", "Bearer "+string(token))
 		resp, err := http.DefaultClient.Do(req)
 		if err != nil {
 			t.Fatal(err)
@@ -158,7 +164,15 @@ func TestPackage(t *testing.T) {
 		}
 	}
 	url, stop := start(t, root)
-	request(t, http.MethodPut, url+"/v1/kv/x", "7")
+	request(t, root, http.MethodPut, url+"/v1/kv/x", "7")
+	anonymous, err := http.Get(url + "/v1/kv/x")
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = anonymous.Body.Close()
+	if anonymous.StatusCode != http.StatusUnauthorized {
+		t.Errorf("a read without the token got %s", anonymous.Status)
+	}
 	stop()
 
 	script(t, root, "prerm", "remove")
@@ -169,7 +183,7 @@ func TestPackage(t *testing.T) {
 		t.Errorf("an upgrade changed the settings from\n%s\nto\n%s\n%v", before, after, err)
 	}
 	url, stop = start(t, root)
-	if got := request(t, http.MethodGet, url+"/v1/kv/x", ""); got != "7" {
+	if got := request(t, root, http.MethodGet, url+"/v1/kv/x", ""); got != "7" {
 		t.Errorf("after an upgrade x is %q, not 7", got)
 	}
 	stop()
