@@ -80,6 +80,11 @@ type Config struct {
 	AllowHosts   []string // further names under which the server may be reached, see HostNames
 	AllowOrigins []string // pages of other origins that may use it, see PageOrigins
 
+	// AllowPlaintext lets a server without TLS use network addresses. The token and all values then
+	// cross the network unencrypted. Without it, New fails unless TLS is set, or the listen address
+	// and all addresses in Members and Joined are loopback addresses.
+	AllowPlaintext bool
+
 	// ReadToken is a second token that allows only reads, status and metrics.
 	ReadToken string
 	// SecretFile, TokenFile and ReadTokenFile are files as for ReadSecret that replace Secret,
@@ -264,6 +269,9 @@ func (c *Config) validate() error {
 		return fmt.Errorf("%s can be reached from other machines, so clients need a token, but "+
 			"Token is not set", c.Listen)
 	}
+	if err := c.checkPlaintext(); err != nil {
+		return err
+	}
 	if c.Cut.OrNil() != nil && !c.AllowFaults {
 		return errors.New("Cut is set, but AllowFaults is false")
 	}
@@ -273,6 +281,17 @@ func (c *Config) validate() error {
 	probe := c.Raft
 	probe.Boot = 1 // the store gives the real one
 	return probe.Validate()
+}
+
+// checkPlaintext returns an error if the server would use the network without TLS by an oversight.
+func (c *Config) checkPlaintext() error {
+	addr := address.FirstOnNetwork(c.Listen, c.Members, c.Joined)
+	if addr == "" || c.TLS.Cert != "" || c.AllowPlaintext {
+		return nil
+	}
+	return fmt.Errorf("%s is not a loopback address, and TLS is not set, so the token and all "+
+		"values would cross the network in plain text: set TLS on all servers, or, on a network "+
+		"that you trust, set AllowPlaintext", addr)
 }
 
 // own gives this server's own address.

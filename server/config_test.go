@@ -53,3 +53,45 @@ func TestTheMemoryStoreRefusesOnlyADirectoryWithAServersData(t *testing.T) {
 		}
 	}
 }
+
+func TestANetworkAddressNeedsTLSOrAllowPlaintext(t *testing.T) {
+	type servers = map[raft.NodeID]string
+	local := servers{1: "127.0.0.1:7001", 2: "localhost:7002", 3: "[::1]:7003", 4: ""}
+	for name, c := range map[string]struct {
+		listen          string
+		members, joined servers
+		refused         string
+	}{
+		"loopback":            {members: local},
+		"own address":         {members: servers{1: "10.0.0.1:7001"}, refused: "10.0.0.1:7001"},
+		"host name":           {members: servers{1: "db1:7001"}, refused: "db1:7001"},
+		"all interfaces":      {listen: ":7001", members: local, refused: ":7001"},
+		"behind a forwarder":  {listen: "127.0.0.1:7001", members: servers{1: "db1:7001"}, refused: "db1:7001"},
+		"another member":      {members: servers{1: local[1], 2: "db2:7001"}, refused: "db2:7001"},
+		"a member that joins": {members: local, joined: servers{5: "db5:7001"}, refused: "db5:7001"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			cfg := Config{ID: 1, Members: c.members, Joined: c.joined, Listen: c.listen,
+				Cluster: uuid.New(), Secret: "a secret", Token: "a token", Dir: filepath.Join(t.TempDir(), "d")}
+			_, err := New(cfg)
+			switch {
+			case c.refused == "" && err != nil:
+				t.Errorf("got the error %v", err)
+			case c.refused != "" && (err == nil || !strings.Contains(err.Error(), " "+c.refused+" is not a loopback")):
+				t.Errorf("got the error %v, want one about %s", err, c.refused)
+			}
+			if _, err := os.Stat(cfg.Dir); err == nil {
+				t.Error("the data directory was created")
+			}
+
+			allowed, encrypted := cfg, cfg
+			allowed.AllowPlaintext = true
+			encrypted.TLS = TLSFiles{Cert: "tls.crt", Key: "tls.key"}
+			for _, cfg := range []Config{allowed, encrypted} {
+				if _, err := cfg.complete(); err != nil {
+					t.Error(err)
+				}
+			}
+		})
+	}
+}

@@ -24,6 +24,8 @@ x-settings: &settings
   RAFTARIUM_DATA: /data
   RAFTARIUM_SECRET_FILE: /run/secrets/secret
   RAFTARIUM_TOKEN_FILE: /run/secrets/token
+  # The servers have no TLS, because their network and their published ports are on this machine only.
+  RAFTARIUM_ALLOW_PLAINTEXT: "true"
   RAFTARIUM_ENDPOINTS: 127.0.0.1:7001 # for commands within the container, as 'raftarium status'
 
 services:

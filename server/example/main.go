@@ -30,6 +30,8 @@ func main() {
 	flag.TextVar(&cfg.Cluster, "cluster", uuid.Nil, "the cluster's `UUID`")
 	flag.StringVar(&cfg.SecretFile, "secret-file", "secret", "`file` with the servers' secret")
 	flag.StringVar(&cfg.TokenFile, "token-file", "", "`file` with the token for administration")
+	flag.BoolVar(&cfg.AllowPlaintext, "allow-plaintext", false, "allow addresses other than "+
+		"loopback; the token and all data then cross the network unencrypted")
 	flag.Uint64Var(&cfg.SnapshotEvery, "snapshot-every", 10_000, "`entries` between snapshots")
 	flag.Usage = func() {
 		fmt.Fprint(os.Stderr, usage)

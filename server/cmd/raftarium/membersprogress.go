@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
@@ -10,6 +11,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // membersProgress prints the steps of a membership change.
@@ -61,14 +63,20 @@ func (p *membersProgress) startAdvice(s *survey.Survey, r *survey.Server) string
 			"server.Config of the others, but with ID %d, Joined {%d: %q} and an empty Dir",
 			r.ID, r.ID, r.Address)
 	}
-	encrypted := ""
-	if p.cluster.UsesTLS() {
-		encrypted = " \\\n    --tls-ca ca.crt --tls-cert server.crt --tls-key server.key"
+	encryption := ""
+	isOnNetwork := func(r survey.Server) bool {
+		return r.Address != "" && !address.Loopback(r.Address)
+	}
+	switch {
+	case p.cluster.UsesTLS():
+		encryption = " \\\n    --tls-ca ca.crt --tls-cert server.crt --tls-key server.key"
+	case isOnNetwork(*r) || slices.ContainsFunc(s.Servers, isOnNetwork):
+		encryption = " \\\n    --allow-plaintext"
 	}
 	advice := fmt.Sprintf("If it does not run, start it on its machine, with its own --config "+
 		"file (see docs/members.md),\nor with the secret and the flags of the others:\n"+
 		"  raftarium serve --id %d --peers ... --joined %d=%s \\\n    "+
 		"--cluster %s --machine %s --secret-file secret --token-file token --data d%d%s",
-		r.ID, r.ID, r.Address, s.Cluster, s.Machine, r.ID, encrypted)
+		r.ID, r.ID, r.Address, s.Cluster, s.Machine, r.ID, encryption)
 	return humanize.ShellLines(advice)
 }

@@ -117,7 +117,8 @@ Next:
 
 	if !c.usedTLS() {
 		fmt.Fprint(out,
-			"     If the old cluster used TLS, add --tls-ca, --tls-cert and --tls-key.\n")
+			"     If the old cluster used TLS, add --tls-ca, --tls-cert and --tls-key.\n"+
+				"     Addresses other than loopback need those flags, or --allow-plaintext.\n")
 	}
 	if len(dirs) > 1 {
 		fmt.Fprint(out, "     After a move the first leader is elected when all servers run.\n")
@@ -155,5 +156,6 @@ func (c *restored) printEmbedded(out io.Writer) {
 		fmt.Fprintln(out, "    TLS      CA, Cert and Key, because the old cluster used TLS")
 	default:
 		fmt.Fprintln(out, "    TLS      CA, Cert and Key, if the old cluster used TLS")
+		fmt.Fprintln(out, "  Addresses other than loopback need TLS, or AllowPlaintext.")
 	}
 }

@@ -26,6 +26,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -65,6 +66,7 @@ type serveOptions struct {
 	allowOrigins []string
 	files        tlsconfig.Files
 	requireCert  bool
+	plaintext    bool // --allow-plaintext
 	logLevel     string
 	settingsDir  string // the folder of the settings file, or ""
 	expectsToken bool   // --require-token was set to true, rather than left at its default
@@ -89,7 +91,7 @@ func serveCommand() *cobra.Command {
 		Example: `  raftarium serve --config demo/s1/raftarium.yaml
   raftarium serve --id 1 --peers 1=10.0.0.1:7001,2=10.0.0.2:7001,3=10.0.0.3:7001 \
     --cluster 5b0f9a4e-6a59-4a0c-9a57-0d8b0c7a4a11 --secret-file secret --token-file token \
-    --data d1`,
+    --tls-ca ca.crt --tls-cert 10.0.0.1.crt --tls-key 10.0.0.1.key --data d1`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			o.settingsDir = settingsDir(cmd)
@@ -136,6 +138,8 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 		"CA certificate `file` for verifying the other servers; the system's CAs by default")
 	f.BoolVar(&o.requireCert, "tls-require-cert", false, "require clients to present a "+
 		"certificate signed by the CA in --tls-ca")
+	f.BoolVar(&o.plaintext, "allow-plaintext", false, "allow addresses other than loopback "+
+		"without TLS; the token and all values then cross the network unencrypted")
 	f.BoolVar(&o.allowFaults, "allow-faults", false, "allow holders of the token to cut links, "+
 		"force elections and take snapshots")
 	f.BoolVar(&o.withhold, "withhold-values", false, "hide values from the web UI and other "+
@@ -193,9 +197,9 @@ func (o *serveOptions) run(out io.Writer) error {
 		o.logAttachCommand(&cfg)
 		warnOfOtherPort(&cfg)
 	}
-	if !s.Guard().Loopback() && s.TLS() == nil {
-		cfg.Log.Warn("connections are not encrypted: the token and all values cross the network " +
-			"in the clear; see --tls-cert, or use a private network")
+	if s.TLS() == nil && address.FirstOnNetwork(cfg.Listen, cfg.Members, cfg.Joined) != "" {
+		cfg.Log.Warn("connections are not encrypted, as --allow-plaintext permits: the token and " +
+			"all values cross the network in plain text")
 	}
 	if err := registerAll(s, cfg); err != nil {
 		return err

@@ -20,7 +20,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/hints"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -43,10 +45,11 @@ func (o *serveOptions) config() (server.Config, error) {
 			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
 	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
 	c.Cut.To, c.MarkerDir = o.cut, o.settingsDir
+	c.AllowPlaintext = o.plaintext
 
 	if peersErr == nil {
 		c.Listen, err = o.address(&c)
-		errs = append(errs, err)
+		errs = append(errs, err, o.checkPlaintext(&c))
 	}
 
 	if c.Secret, err = o.secret(); err != nil {
@@ -93,6 +96,22 @@ func (o *serveOptions) checkTLS() error {
 		return exit.Usagef("--tls-cert is missing: --tls-ca and --tls-require-cert need it")
 	}
 	return nil
+}
+
+// checkPlaintext returns an error if the server would use the network without TLS by an oversight.
+func (o *serveOptions) checkPlaintext(c *server.Config) error {
+	// If only some of the TLS flags are set, checkTLS reports the missing ones.
+	if o.plaintext || o.files != (tlsconfig.Files{}) || c.Listen == "" {
+		return nil
+	}
+	addr := address.FirstOnNetwork(c.Listen, c.Members, c.Joined)
+	if addr == "" {
+		return nil
+	}
+	return exit.Usagef("--tls-cert is missing: %s is not a loopback address, so the token and "+
+		"all values would cross the network in plain text; give all servers --tls-ca, --tls-cert "+
+		"and --tls-key ('raftarium certs' creates the files), or, on a network that you trust, "+
+		"add --allow-plaintext or set RAFTARIUM_ALLOW_PLAINTEXT=true", addr)
 }
 
 func (o *serveOptions) secret() (string, error) {
@@ -157,7 +176,7 @@ func (o *serveOptions) clusterID() (uuid.UUID, error) {
 }
 
 // address returns the listen address: --listen, or else this server's own peer address. An address
-// other than loopback requires --token-file.
+// other than loopback requires --token-file; the address is returned with that error too.
 func (o *serveOptions) address(c *server.Config) (string, error) {
 	own := cmp.Or(c.Members[c.ID], c.Joined[c.ID])
 	listen := own
@@ -168,8 +187,8 @@ func (o *serveOptions) address(c *server.Config) (string, error) {
 		listen = text
 	}
 	if guard := (&server.Guard{Bind: listen}); !guard.Loopback() && o.tokenFile == "" {
-		return "", exit.Usagef("--token-file is missing: other machines can reach %s, so clients "+
-			"need a token", listen)
+		return listen, exit.Usagef("--token-file is missing: other machines can reach %s, so "+
+			"clients need a token", listen)
 	}
 	return listen, nil
 }
