@@ -21,7 +21,7 @@ import { receiptReader } from "./receipts.js";
 import { narrator } from "./screen-reader.js";
 import { EXPLORE_URI, OPENING_URI } from "../addresses/opening.js";
 import { setQuery } from "../addresses/history.js";
-import { fromPage, home, isBuildRun, liveUri, namesNoSource, toQuery } from "../addresses/uri.js";
+import { fromPage, home, isBuildRun, isLabRun, liveUri, namesNoSource, toQuery } from "../addresses/uri.js";
 import { Board } from "../panels/view.js";
 
 /** find is the first element that matches. */
@@ -120,8 +120,11 @@ export async function ask(detail) {
 }
 
 /** askForToken opens the token prompt for a cluster that has denied access. */
-export const askForToken = ({ uri, why }) => summon("servers/token-card", find("page-header"), board)
-	.then(card => card.prompt(uri, why), error => toast.say(error.message));
+export async function askForToken({ uri, why }) {
+	if (isLabRun(uri)) return; // the lab's card explains a denial
+	await summon("servers/token-card", find("page-header"), board)
+		.then(card => card.prompt(uri, why), error => toast.say(error.message));
+}
 
 let picked = 0; // the node that was chosen last, until the stage has answered
 

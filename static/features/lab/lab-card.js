@@ -8,7 +8,7 @@ import { labText } from "./lab-text.js";
 import { runSummary } from "./run-summary.js";
 import { verbatim, VerdictCard, verdictMarkup } from "./verdict-card.js";
 
-const NOTES = { connecting: "Connecting", open: "",
+const NOTES = { connecting: "Connecting", open: "", denied: "",
 	lost: "The lab has stopped. Start it again at the same address, and this page will follow.",
 	absent: "No lab is running at this address." };
 
@@ -19,8 +19,16 @@ function statusMarkup({ title, status }) {
 		${output ? html`<pre class="output" tabindex="0">${verbatim(status)}</pre>` : html`<p>${labText(status)}</p>`}`;
 }
 
-/** @param {import("./lab-link.js").Show} show */
-const resultMarkup = show => (show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show));
+/** @param {import("./lab-link.js").Show} show @param {import("./lab-link.js").LabLink} link */
+function cardMarkup(show, { state }) {
+	if (state === "absent") return html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`;
+	if (state === "denied") {
+		return html`<h2 id="lab-title">This lab needs its token</h2>
+			<p>Ask the person who started the lab for the address that it printed after “On the page”. That address
+				contains the token, which changes whenever the lab is started.</p>`;
+	}
+	return show.verdict ? verdictMarkup(show.verdict) : statusMarkup(show);
+}
 
 class LabCard extends VerdictCard {
 	/** @type {object | null} the Show being displayed, or the LabLink if no lab runs */ #shown = null;
@@ -52,9 +60,7 @@ class LabCard extends VerdictCard {
 		this.find(".explore").hidden = !staged;
 		if (shown !== this.#shown) {
 			fill(this.find(".part-nav p"), show.run ? runSummary(show) : html``);
-			const markup = shown === link ? html`<h2 id="lab-title">Find the bug in your own Raft</h2>${explanation()}`
-				: resultMarkup(show);
-			this.showText(markup, show.verdict?.title ?? show.status);
+			this.showText(cardMarkup(show, link), show.verdict?.title ?? show.status);
 			focusOnEntry(this.find("[data-act=play]"));
 		}
 		this.#shown = shown;

@@ -1,7 +1,7 @@
 // The websocket connection to the `raftarium lab` process that serves this page
 // (server/internal/lab/pageserver).
 
-import { labToken } from "./lab-token.js";
+import { dropToken, labToken } from "./lab-token.js";
 
 /**
  * @typedef {object} Step one step in the explanation of a violation (internal/lab/verdict)
@@ -45,24 +45,34 @@ import { labToken } from "./lab-token.js";
 
 const RETRY_MILLIS = 2000;
 
+/** The websocket close status with which the lab refuses a wrong or missing token. */
+const REFUSED = 1008;
+
 /** @param {string} path */
 const socketUrl = path => new URL(path, location.href).href.replace(/^http/, "ws");
 
 /**
  * runUri returns the URI of a run's event stream. With a verdict, the run opens paused at the
- * violation.
- * @param {Show} show @param {string} [viewer] the ID under which the page asks for the run's lines
+ * violation. The stage moves the token from the fragment to the stream's first frame.
+ * @param {Show} show @param {string} token
+ * @param {string} [viewer] the ID under which the page asks for the run's lines
  */
-export const runUri = ({ run, verdict }, viewer = "") =>
-	socketUrl(`v1/lab/runs/${run}?viewer=${viewer}${verdict ? `&at=${verdict.atMicros}` : ""}`);
+export function runUri({ run, verdict }, token, viewer = "") {
+	const at = verdict ? `&at=${verdict.atMicros}` : "";
+	return socketUrl(`v1/lab/runs/${run}?viewer=${viewer}${at}`) + (token && `#token=${token}`);
+}
 
 /**
  * LabLink receives status updates and verdicts from the lab, and reconnects if the lab is
  * restarted.
  */
 export class LabLink {
-	/** @type {"connecting" | "open" | "lost" | "absent"} absent: no lab has ever answered */
+	/**
+	 * absent: no lab has ever answered; denied: the lab needs a token that this browser does not have
+	 * @type {"connecting" | "open" | "lost" | "absent" | "denied"}
+	 */
 	state = "connecting";
+	/** what the current connection has presented, or "" */ token = "";
 	/** @type {WebSocket | null} */ #socket = null;
 	#retry = 0;
 
@@ -75,13 +85,26 @@ export class LabLink {
 		if (this.#socket) this.#socket.onclose = null;
 		this.#socket?.close();
 		// A websocket cannot have an Authorization header, so the token is sent as a subprotocol.
-		const socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", labToken()].filter(Boolean));
+		this.token = labToken();
+		const socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", this.token].filter(Boolean));
 		this.#socket = socket;
 		socket.onmessage = ({ data }) => {
 			this.state = "open";
 			receive(JSON.parse(data));
 		};
-		socket.onclose = () => {
+		socket.onclose = ({ code }) => {
+			// The token is from an earlier start of the lab. A local visitor is admitted without one.
+			if (code === REFUSED && this.token) {
+				dropToken();
+				this.connect(receive, closed);
+				return;
+			}
+			if (code === REFUSED) {
+				this.state = "denied";
+				receive({ title: "", status: "" }); // replaces the result of an earlier lab
+				return;
+			}
+
 			this.state = this.state === "connecting" ? "absent" : "lost";
 			if (this.state === "lost") this.#retry = setTimeout(() => this.connect(receive, closed), RETRY_MILLIS);
 			closed();

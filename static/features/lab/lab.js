@@ -26,12 +26,15 @@ export class Lab extends RunPresenter {
 	link = new LabLink();
 	/** @type {Show} */ show = { title: "", status: "" };
 	/** @type {LabProgram | null} */ #program = null;
+	#token = ""; // with which this.show was received
 
 	/** @param {Show} show */
 	receive(show) {
 		const sameRun = show.run !== undefined && show.run === this.show.run; // after a reconnection
+		const sameRights = this.link.token === this.#token;
 		this.show = show;
-		if (sameRun) board.refresh();
+		this.#token = this.link.token;
+		if (sameRun && sameRights) board.refresh();
 		else this.present();
 	}
 
@@ -43,7 +46,7 @@ export class Lab extends RunPresenter {
 		this.#program = program;
 		if (run) this.source?.openIfItFits(!noSource);
 		if (page.mode !== this) setQuery("?lab");
-		return this.presentRun({ uri: run && runUri(this.show, program?.viewer), verdict, program,
+		return this.presentRun({ uri: run && runUri(this.show, this.#token, program?.viewer), verdict, program,
 			noSource: noSource && NO_SOURCE[noSource] });
 	}
 

@@ -21,8 +21,7 @@ type connection struct {
 	running  sync.WaitGroup
 }
 
-// accept upgrades an authorized request to a websocket. On error it has already written the
-// response.
+// accept upgrades a request to a websocket. On error it has already written the response.
 func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*connection, error) {
 	heart := wsconn.ForBrowser(r)
 	conn, err := websocket.Accept(w, r, &websocket.AcceptOptions{
@@ -63,6 +62,12 @@ func (c *connection) write(kind websocket.MessageType, message []byte) {
 	if c.conn.Write(ctx, kind, message) != nil {
 		c.cancel()
 	}
+}
+
+// refuse closes the connection with the reason for a denial. A browser cannot read the status of a
+// failed handshake, but it can read this reason.
+func (c *connection) refuse(reason error) {
+	_ = c.conn.Close(websocket.StatusPolicyViolation, reason.Error()) // the page may have left
 }
 
 func (c *connection) close() {

@@ -42,18 +42,19 @@ const maxQueryBytes = 16 << 10
 // readQuery authorizes a request and decodes its body into query. If it returns false, it has
 // written an error response.
 func (s *Server) readQuery(w http.ResponseWriter, r *http.Request, query any) bool {
-	if !s.isLocal(r) {
+	switch s.detailFor(r, "") {
+	case withOutput:
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "source code is served only to the lab's own page on this machine, and only if " +
 				"--listen is a loopback address such as 127.0.0.1:0"})
 		return false
-	}
-	if !s.hasToken(r) {
+	case verdictOnly:
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,
 			Text: "source code is served only with the lab's token: open the whole address that " +
 				"'raftarium lab' has printed"})
 		return false
 	}
+
 	body := http.MaxBytesReader(w, r.Body, maxQueryBytes)
 	if err := json.NewDecoder(body).Decode(query); err != nil {
 		respond.WriteProblem(w, &respond.Problem{Status: http.StatusBadRequest,

@@ -96,13 +96,13 @@ func TestSourceAndLinesAreServedOnlyOnLoopbackWithTheToken(t *testing.T) {
 }
 
 func TestAPublicListenerServesNoSourceEvenToThisMachine(t *testing.T) {
-	s := &Server{guard: &authz.Guard{Bind: "[::]:9"}}
+	s := &Server{guard: &authz.Guard{Bind: "[::]:9", Token: "token"}}
 	r := httptest.NewRequest(http.MethodPost, "http://127.0.0.1:9/", nil)
 	r.RemoteAddr = "127.0.0.1:50000"
-	if r.Header.Set("Origin", "http://127.0.0.1:9"); s.isLocal(r) {
+	if r.Header.Set("Origin", "http://127.0.0.1:9"); s.detailFor(r, "token") != withOutput {
 		t.Error("the request counts as local")
 	}
-	if s.guard.Bind = "127.0.0.1:9"; !s.isLocal(r) {
+	if s.guard.Bind = "127.0.0.1:9"; s.detailFor(r, "token") != withSource {
 		t.Error("the request does not count as local with a loopback listener")
 	}
 }

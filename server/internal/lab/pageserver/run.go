@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -24,6 +25,8 @@ const (
 	eventsPerTurn = 1024
 	// pollInterval is how often a source that runs in real time is polled for new events.
 	pollInterval = 20 * time.Millisecond
+	// helloTimeout limits how long a client that is not yet authorized can occupy a websocket.
+	helloTimeout = 20 * time.Second
 )
 
 var errReplaced = errors.New("the lab has replaced this run with a newer one")
@@ -33,9 +36,8 @@ var errReplaced = errors.New("the lab has replaced this run with a newer one")
 func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 	ctx, open := s.ctx, func(context.Context) (trace.Source, error) { return nil, errReplaced }
 	s.mu.Lock()
-	current, id := s.current, r.PathValue("id")
-	public := id == current.publicID
-	if (public || id == current.id) && current.open != nil {
+	current := s.current
+	if r.PathValue("id") == current.id && current.open != nil {
 		ctx, open = current.ctx, current.open
 		// Show replaces s.current under s.mu and then waits for the viewers, so this viewer must be
 		// counted before the lock is released.
@@ -49,6 +51,17 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	defer c.close()
+
+	hello, token, ok := awaitHello(c)
+	if !ok {
+		return
+	}
+	if err := authz.NewViewer(s.guard, r, token).Admit(); err != nil {
+		c.write(websocket.MessageBinary, wire.Append(nil, 0, wire.End{Why: err.Error()}))
+		c.refuse(err)
+		return
+	}
+	public := s.detailFor(r, token) == verdictOnly
 
 	v := &viewer{ctx: c.ctx, tasks: make(chan func())}
 	defer s.register(r.URL.Query().Get("viewer"), v)()
@@ -65,7 +78,25 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		func(string) (trace.Source, error) { return s.openLimited(openBranch, public) },
 		func(frame []byte) { c.write(websocket.MessageBinary, frame) })
 	defer session.Close()
-	pump(c.ctx, session, c.received, v.tasks)
+	if session.Handle(hello) == nil {
+		pump(c.ctx, session, c.received, v.tasks)
+	}
+}
+
+// awaitHello returns the first frame of a connection and the token in it. It reports false if no
+// frame arrives in time. A frame other than a Hello has no token, and the session rejects it.
+func awaitHello(c *connection) (frame []byte, token string, ok bool) {
+	select {
+	case frame = <-c.received:
+	case <-time.After(helloTimeout):
+		return nil, "", false
+	case <-c.ctx.Done():
+		return nil, "", false
+	}
+
+	_, body, _ := wire.Decode(frame)
+	hello, _ := body.(wire.Hello)
+	return frame, hello.Token, true
 }
 
 // pump runs a session until ctx is cancelled or the page sends a malformed frame. The session

@@ -6,7 +6,9 @@
 //	POST /v1/lab/runs/ID/file   returns a source file
 //	POST /v1/lab/runs/ID/lines  answers a query of package linelog
 //
-// The last two need the token and a loopback connection; see access.go.
+// The websockets need the token, unless the lab listens on loopback and the client is local. They
+// refuse a client with the close status 1008 and a reason of package denial. The last two routes
+// need both the token and a local client; see access.go.
 // The client code is in static/features/lab.
 package pageserver
 
@@ -33,7 +35,6 @@ const writeTimeout = 10 * time.Second
 type Server struct {
 	listener net.Listener
 	guard    *authz.Guard
-	token    string          // random; see hasToken
 	ctx      context.Context // cancelled when the server closes
 	cancel   context.CancelFunc
 	again    chan struct{}
@@ -59,9 +60,10 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 		return nil, fmt.Errorf("--listen %s: %w", address, err)
 	}
 
-	s := &Server{listener: l, token: rand.Text(), again: make(chan struct{}, 1),
+	s := &Server{listener: l, again: make(chan struct{}, 1),
 		sources: make(chan struct{}, maxSources), viewers: map[string]*viewer{},
-		guard: &authz.Guard{Bind: l.Addr().String(), Public: static.Serves}}
+		guard: &authz.Guard{Bind: l.Addr().String(), Token: rand.Text(), TokenOptional: true,
+			Public: static.Serves}}
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.current = newActiveShow(s.ctx, Show{})
 
@@ -81,9 +83,9 @@ func Listen(ctx context.Context, address string, logLine func(line string)) (*Se
 	return s, nil
 }
 
-// PrivateURL returns the page's URL including the token, which authorizes reading the source code.
-// The token is in the fragment, so browsers send it in neither the request nor the Referer header.
-func (s *Server) PrivateURL() string { return s.URL() + "/?lab#token=" + s.token }
+// PrivateURL returns the page's URL including the token. The token is in the fragment, so browsers
+// send it in neither the request nor the Referer header.
+func (s *Server) PrivateURL() string { return s.URL() + "/?lab#token=" + s.guard.Token }
 
 // URL returns the server's address for a browser on this machine, without the token.
 func (s *Server) URL() string {

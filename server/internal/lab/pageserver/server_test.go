@@ -53,6 +53,8 @@ type fixture struct {
 	closed chan struct{}
 	shows  *websocket.Conn
 	run    string
+	token  string      // what the page presents
+	header http.Header // what the page's websockets send
 }
 
 func newFixture(t *testing.T) *fixture {
@@ -65,17 +67,19 @@ func newFixture(t *testing.T) *fixture {
 	}
 	t.Cleanup(func() { s.Close() })
 	f := &fixture{Server: s, t: t, ctx: ctx, closed: make(chan struct{}, 2*maxSources)}
+	f.token = s.guard.Token
 	s.Show(Show{Open: func(context.Context) (trace.Source, error) {
 		return &printer{caps: trace.CanFork, closed: f.closed}, nil
 	}})
-	f.shows = f.dial("/v1/lab", subprotocol, s.token)
+	f.shows = f.dial("/v1/lab", subprotocol, f.token)
 	f.run = f.nextShow().Run
 	return f
 }
 
 func (f *fixture) dial(path string, subprotocols ...string) *websocket.Conn {
 	f.t.Helper()
-	conn, _, err := websocket.Dial(f.ctx, f.URL()+path, &websocket.DialOptions{Subprotocols: subprotocols})
+	conn, _, err := websocket.Dial(f.ctx, f.URL()+path,
+		&websocket.DialOptions{Subprotocols: subprotocols, HTTPHeader: f.header})
 	if err != nil {
 		f.t.Fatal(err)
 	}
@@ -120,7 +124,7 @@ func (f *fixture) nextFrame(conn *websocket.Conn) (b wire.Body) {
 func (f *fixture) openRun() (*websocket.Conn, wire.Body) {
 	f.t.Helper()
 	conn := f.dial("/v1/lab/runs/" + f.run)
-	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 1 << 20})
+	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major, Token: f.token, Credit: 1 << 20})
 	if err := conn.Write(f.ctx, websocket.MessageBinary, hello); err != nil {
 		f.t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/verdict"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 )
 
 // Show is the content that the page displays: a status, a run, or a run with a verdict.
@@ -39,11 +40,7 @@ type activeShow struct {
 	id     string // random, so that a page left open across a restart of the lab sees a new ID
 	open   func(context.Context) (trace.Source, error)
 	source func(file string) (text string, ok bool)
-	// publicID replaces id for pages without the token. It names the same run without its prints.
-	publicID string
-	// The Show as JSON: for pages with the token on this machine, for those on other machines, and
-	// for pages without the token.
-	localJSON, remoteJSON, publicJSON []byte
+	json   map[detail][]byte // the Show as a message, for each level of detail
 
 	ctx     context.Context // cancelled when another Show replaces this Show
 	cancel  context.CancelFunc
@@ -61,7 +58,8 @@ type message struct {
 }
 
 func newActiveShow(ctx context.Context, show Show) *activeShow {
-	n := &activeShow{id: rand.Text(), publicID: rand.Text(), open: show.Open, source: show.Source}
+	n := &activeShow{id: rand.Text(), open: show.Open, source: show.Source,
+		json: map[detail][]byte{}}
 	n.ctx, n.cancel = context.WithCancel(ctx)
 
 	m := message{Title: trace.PlainText(show.Title), Status: show.Status}
@@ -74,24 +72,20 @@ func newActiveShow(ctx context.Context, show Show) *activeShow {
 	if show.Source == nil {
 		m.NoSource = "noMarkers"
 	}
-	n.localJSON, _ = json.Marshal(m) // strings and integers cannot fail
+	n.json[withSource], _ = json.Marshal(m) // strings and integers cannot fail
 
-	// Derive remoteJSON and publicJSON from the same message by removing details. publicJSON also
-	// omits everything that remoteJSON omits.
+	// Each lower level is derived from the one above it, by removing more from the same message.
 	m.NoSource, m.Verdict = cmp.Or(m.NoSource, "notLocal"), withoutEffects(m.Verdict)
-	n.remoteJSON, _ = json.Marshal(m)
+	n.json[withOutput], _ = json.Marshal(m)
 
 	m.Verdict = withoutOutput(m.Verdict)
 	if show.Source != nil {
 		m.NoSource = "noToken"
 	}
-	if show.Open != nil {
-		m.Run = n.publicID
-	}
 	if show.Failed {
 		m.Status = hiddenError
 	}
-	n.publicJSON, _ = json.Marshal(m)
+	n.json[verdictOnly], _ = json.Marshal(m)
 
 	return n
 }
@@ -116,26 +110,28 @@ func (s *Server) serveShows(w http.ResponseWriter, r *http.Request) {
 	}
 	defer c.close()
 
+	token := offeredToken(r)
+	visitor := authz.NewViewer(s.guard, r, token)
+	if err := visitor.Admit(); err != nil {
+		c.refuse(err)
+		return
+	}
+	level := s.detailFor(r, token)
+
 	var sent *activeShow
 	for s.ctx.Err() == nil {
 		s.mu.Lock()
 		current := s.current
 		s.mu.Unlock()
 		if current != sent {
-			text := current.remoteJSON
-			if !s.hasToken(r) {
-				text = current.publicJSON
-			} else if s.isLocal(r) {
-				text = current.localJSON
-			}
-			c.write(websocket.MessageText, text)
+			c.write(websocket.MessageText, current.json[level])
 			sent = current
 		}
 
 		select {
 		case <-current.ctx.Done():
 		case text := <-c.received:
-			if string(text) == "again" {
+			if string(text) == "again" && visitor.MayControl() {
 				s.requestAgain()
 			}
 		case <-c.ctx.Done():
