@@ -105,6 +105,9 @@ func (s *Server) start(ctx context.Context) error {
 	s.stopBackground = stop
 	s.background.Go(func() { s.groups.Reconcile(running) })
 	s.background.Go(func() { s.poll(running) })
+	if s.cfg.SecretFile != "" { // any other secret never changes
+		s.background.Go(func() { s.peers.Signer.Maintain(running) })
+	}
 	for _, l := range s.listeners {
 		s.callbacks.GoListener(func() { s.reportLeadership(l) })
 	}

@@ -39,7 +39,7 @@ func (s *Server) Reload() error {
 func (s *Server) Secrets() []string { return slices.Clone(s.credentials.Secret.Values()) }
 
 // poll periodically reloads changed credentials and certificates. It closes connections that use a
-// revoked token or exceed the connection limits. It returns when ctx is cancelled.
+// revoked token or secret, or exceed the connection limits. It returns when ctx is cancelled.
 func (s *Server) poll(ctx context.Context) {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -47,6 +47,7 @@ func (s *Server) poll(ctx context.Context) {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
 			s.connections.accepted.CloseIf(authz.MatchTokens(revoked))
 		}
+		authz.CloseRevoked(s.api.Guard)
 		if s.secure != nil {
 			s.secure.Poll(time.Now())
 		}

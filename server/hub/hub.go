@@ -211,6 +211,7 @@ func newAt(cfg Config, epoch time.Time, most limits) *Hub {
 	h.publish()
 	h.wait.Add(1)
 	go h.loop()
+	h.wait.Go(func() { h.signer.Maintain(ctx) })
 	for _, in := range h.ingests {
 		h.wait.Add(1)
 		go in.run()

@@ -49,7 +49,7 @@ func (s *Supervisor) announceLinks() {
 }
 
 // poll reloads changed credential and certificate files, and closes connections that use a revoked
-// token. It runs until the supervisor stops.
+// token or secret. It runs until the supervisor stops.
 func (s *Supervisor) poll() {
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
@@ -62,6 +62,7 @@ func (s *Supervisor) poll() {
 		if revoked := s.credentials.Poll(time.Now()); len(revoked) > 0 {
 			s.front.accepted.CloseIf(authz.MatchTokens(revoked))
 		}
+		authz.CloseRevoked(s.front.guard)
 		if s.identity != nil {
 			s.identity.Poll(time.Now())
 		}

@@ -98,6 +98,7 @@ func (g *Guard) Wrap(next http.Handler) http.Handler {
 			if r == nil {
 				return
 			}
+			defer g.track(r)()
 		}
 		if g.ClientAuth && !allowsClientAuth(r) && !g.fromMember(r) {
 			respond.WriteProblem(w, &respond.Problem{Status: http.StatusForbidden,

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
@@ -71,4 +72,29 @@ func (g *Guard) checkSignature(r *http.Request) *http.Request {
 		}
 	}
 	return nil
+}
+
+// track registers a signed request with CloseRevoked, until done is called.
+func (g *Guard) track(r *http.Request) (done func()) {
+	return g.checker.Track(r, func() {
+		if conn := connlimit.Of(r); conn != nil {
+			_ = conn.Close() // the handler will see a read or write error
+		}
+	})
+}
+
+// CloseRevoked closes the connections of the requests in progress that were signed with a secret
+// that is no longer valid. It does not wait. See MatchTokens for a secret that was sent as a token.
+func CloseRevoked(g *Guard) { g.checker.CloseRevoked(g.secrets) }
+
+// Reauthenticate returns the handler for hmacauth.ReauthenticatePath.
+func Reauthenticate(g *Guard) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		if !g.checker.Reauthenticate(r) {
+			respond.WriteProblem(w, respond.BadRequest("this request must be signed with the "+
+				"secret; a bearer token cannot reauthenticate a connection"))
+			return
+		}
+		w.WriteHeader(http.StatusNoContent)
+	}
 }

@@ -21,6 +21,8 @@ const (
 type Checker struct {
 	mu                sync.Mutex
 	current, previous epoch
+
+	open grantSet // see Track
 }
 
 // epoch holds one challenge and the sequence numbers that have been used with it.
@@ -38,11 +40,21 @@ func (c *Checker) Challenge() string {
 	return scheme + " challenge=" + c.current.challenge
 }
 
-// acceptedKey is the context key whose value is the Checker that verified the request.
-type acceptedKey struct{}
+// grantKey is the context key for the grant of a request that the Checker has verified.
+type grantKey struct{ checker *Checker }
 
-// Accepted reports whether r was returned by c.Check, and so has a valid signature.
-func (c *Checker) Accepted(r *http.Request) bool { return r.Context().Value(acceptedKey{}) == c }
+// grantOf returns the grant of a request that c.Check has returned, and nil for any other request.
+func (c *Checker) grantOf(r *http.Request) *grant {
+	g, _ := r.Context().Value(grantKey{c}).(*grant)
+	return g
+}
+
+// Accepted reports whether r was returned by c.Check, and so has a valid signature. It becomes
+// false when CloseRevoked closes the request.
+func (c *Checker) Accepted(r *http.Request) bool {
+	g := c.grantOf(r)
+	return g != nil && !g.revoked.Load()
+}
 
 // Check verifies the signature of r, and returns a copy of r for which Accepted is true. It returns
 // nil if the signature is invalid or replayed, or if its challenge has expired.
@@ -58,7 +70,34 @@ func (c *Checker) Check(secret string, r *http.Request) *http.Request {
 		!hmac.Equal([]byte(got.mac), []byte(want.mac)) || !c.consume(&got) {
 		return nil
 	}
-	return r.WithContext(context.WithValue(r.Context(), acceptedKey{}, c))
+	g := &grant{id: got.mac, secret: secret}
+	return r.WithContext(context.WithValue(r.Context(), grantKey{c}, g))
+}
+
+// Track registers a request that Check has returned, so that CloseRevoked can end it by calling
+// closeConnection. The caller must call done when the request's handler has returned.
+func (c *Checker) Track(r *http.Request, closeConnection func()) (done func()) {
+	g := c.grantOf(r)
+	if g.close != nil { // an outer handler tracks the request
+		return func() {}
+	}
+	g.close = closeConnection
+	c.open.add(g)
+	return func() { c.open.remove(g) }
+}
+
+// CloseRevoked closes the tracked requests that none of the valid secrets authorizes, after a
+// quarter of a second. It does not wait.
+func (c *Checker) CloseRevoked(valid func() []string) { c.open.closeRevoked(valid) }
+
+// Reauthenticate processes a request to ReauthenticatePath: the secret that signed r now also
+// authorizes the tracked requests that r names. It returns false if r is not signed.
+func (c *Checker) Reauthenticate(r *http.Request) bool {
+	if !c.Accepted(r) {
+		return false
+	}
+	c.open.addSecret(r.URL.Query()[requestParameter], c.grantOf(r).secret)
+	return true
 }
 
 // consume marks a signature's sequence number as used. It returns false for a replay or an expired

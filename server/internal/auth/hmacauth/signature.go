@@ -15,6 +15,9 @@
 // All clients get the same challenge, and the server tracks the sequence numbers of authenticated
 // clients only. A request therefore needs no extra round trip, and an unauthenticated client uses
 // no memory on the server.
+//
+// When a secret is revoked, both ends close the open requests that it has signed (grants.go). A
+// client that has a newer secret keeps its websockets by reauthenticating them (reauthenticate.go).
 package hmacauth
 
 import (

@@ -24,6 +24,8 @@ type Signer struct {
 	challenges map[string]*challenge // by host:port
 	// fallback maps host:port to the secret that the server accepted after rejecting another.
 	fallback map[string]string
+
+	websockets grantSet // see Maintain
 }
 
 // maxCached is the maximum number of servers whose challenge or preferred secret is cached.
@@ -85,8 +87,12 @@ func (t *transport) send(r *http.Request, secret string) (*http.Response, error)
 	c := s.sign(r, secret)
 	for attempt := 1; ; attempt++ {
 		resp, err := t.Transport.RoundTrip(withAuthorization(r, c.header()))
-		if !refused(resp, err) {
-			return resp, err
+		if err != nil {
+			return nil, err
+		}
+		if !refused(resp, nil) {
+			t.trackWebsocket(r, resp, c, secret)
+			return resp, nil
 		}
 
 		offered := ChallengeIn(resp.Header)
@@ -121,10 +127,14 @@ func rewind(r *http.Request, resp *http.Response) *http.Request {
 			return nil
 		}
 	}
-	// drain the body so that the connection can be reused
+	discard(resp)
+	return &again
+}
+
+// discard drains and closes the body of a response, so that its connection can be reused.
+func discard(resp *http.Response) {
 	_, _ = io.CopyN(io.Discard, resp.Body, 4<<10)
 	_ = resp.Body.Close()
-	return &again
 }
 
 // candidates returns the valid secrets in the order in which to try them at a server.
@@ -150,6 +160,13 @@ func (s *Signer) prefer(addr, secret string) {
 		s.fallback = map[string]string{}
 	}
 	s.fallback[addr] = secret
+}
+
+// resetPreferences makes the next request to each server try the newest secret first.
+func (s *Signer) resetPreferences() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	clear(s.fallback)
 }
 
 // withAuthorization returns a copy of r with the given Authorization header. A RoundTripper must

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/events/stream"
 	"github.com/raftarium/raftarium/server/internal/node/writeparams"
 	"github.com/raftarium/raftarium/server/internal/transport/errcode"
@@ -74,6 +75,7 @@ func (s *Service) addServerRoutes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /healthz", s.serveHealth)
 	mux.HandleFunc("GET /readyz", s.serveReady)
 	mux.Handle("GET /v1/peer", g.Member(s.Node.Peers))
+	mux.Handle("POST "+hmacauth.ReauthenticatePath, g.Member(authz.Reauthenticate(g)))
 	mux.Handle("GET /debug/pprof/", g.Admin(http.HandlerFunc(pprof.Index)))
 	mux.Handle("GET /debug/pprof/profile", g.Admin(http.HandlerFunc(pprof.Profile)))
 	mux.Handle("GET /debug/pprof/trace", g.Admin(http.HandlerFunc(pprof.Trace)))

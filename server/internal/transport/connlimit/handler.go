@@ -2,9 +2,11 @@ package connlimit
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
@@ -40,12 +42,14 @@ func (l *Limiter) Handler(next http.Handler) http.Handler {
 	})
 }
 
-// essential reports whether r is a peer connection or a health probe. These requests need no client
+// essentialPaths are the routes that open or reauthenticate a peer connection, and health probes.
+var essentialPaths = []string{"/v1/peer", hmacauth.ReauthenticatePath, "/healthz", "/readyz"}
+
+// essential reports whether r is a request for one of essentialPaths. These requests need no client
 // slot. An attacker cannot use them to hold connections open, because they finish immediately
 // unless they come from an authenticated peer.
 func essential(r *http.Request) bool {
-	path := r.URL.Path
-	return r.ContentLength == 0 && (path == "/v1/peer" || path == "/healthz" || path == "/readyz")
+	return r.ContentLength == 0 && slices.Contains(essentialPaths, r.URL.Path)
 }
 
 // protection returns how long a request in progress keeps its connection from being evicted.

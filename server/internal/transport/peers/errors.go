@@ -32,6 +32,8 @@ func DescribeError(err error) string {
 		return other.Error()
 	case errors.Is(err, errWrongSecret):
 		return errWrongSecret.Error()
+	case errors.Is(err, hmacauth.ErrRevoked):
+		return hmacauth.ErrRevoked.Error()
 	case errors.Is(err, ErrPingTimeout):
 		return ErrPingTimeout.Error()
 	case errors.As(err, &closed) && closed.Reason != "":

@@ -55,6 +55,7 @@ type link struct {
 	priorityUp    atomic.Bool           // the priority connection is established
 	sentBytes     atomic.Int64          // of all messages on both connections
 	outageLogged  bool                  // the current outage has been logged
+	secretLogged  bool                  // it has been logged that the peer has a different secret
 	readErrLogged bool                  // a failure to read entries has been logged
 	buf           []byte
 }
@@ -120,23 +121,31 @@ func (l *link) run(ctx context.Context) {
 
 		l.reportFailure(err, wasUp)
 		if wasUp && time.Since(begun) > MaxDialBackoff {
-			backoff, l.outageLogged = minDialBackoff, false
+			backoff, l.outageLogged, l.secretLogged = minDialBackoff, false, false
 		}
-		if !l.outageLogged {
-			l.outageLogged = true
-			level := slog.LevelInfo
-			if errors.Is(err, errWrongSecret) { // an operator must fix this
-				level = slog.LevelWarn
-			}
-			l.peers.log().Log(ctx, level, "no connection to a peer", "to", l.to.String(), "address",
-				l.address, "why", DescribeError(err))
-		}
+		l.logOutage(ctx, err)
 
 		// Time spent dialing counts towards the backoff. A dial is slow when packets are lost, and
 		// the network may have recovered in the meantime.
 		timeutil.Sleep(ctx, backoff-time.Since(begun))
 		backoff = min(2*backoff, MaxDialBackoff)
 	}
+}
+
+// logOutage logs the first failure of an outage. It also logs the first rejection of the secret,
+// which follows a closed connection if a secret has been revoked.
+func (l *link) logOutage(ctx context.Context, err error) {
+	level := slog.LevelInfo
+	switch {
+	case errors.Is(err, errWrongSecret) && !l.secretLogged:
+		level, l.secretLogged = slog.LevelWarn, true // an operator must fix this
+	case l.outageLogged:
+		return
+	}
+
+	l.outageLogged = true
+	l.peers.log().Log(ctx, level, "no connection to a peer", "to", l.to.String(), "address",
+		l.address, "why", DescribeError(err))
 }
 
 // reportFailure handles a failed dial or a lost connection. wasUp is true for a lost connection.
