@@ -1,6 +1,7 @@
 package released
 
 import (
+	"cmp"
 	"net/http"
 	"strings"
 	"syscall"
@@ -38,16 +39,21 @@ type cluster struct {
 // newCluster allocates addresses for a cluster whose data directories are in dir. Its initial
 // configuration consists of the first founders servers. It starts no server.
 func newCluster(t *testing.T, dir string, servers, founders int) *cluster {
-	launcher, err := harness.NewCluster(harness.Config{Dir: dir, ID: clusterID, Secret: secret,
-		Founders: founders})
-	for id := founders + 1; id <= servers && err == nil; id++ {
+	return newClusterWith(t, harness.Config{Dir: dir, Founders: founders}, servers)
+}
+
+// newClusterWith is newCluster with further settings. It sets cfg.ID and cfg.Secret.
+func newClusterWith(t *testing.T, cfg harness.Config, servers int) *cluster {
+	cfg.ID, cfg.Secret = clusterID, secret
+	launcher, err := harness.NewCluster(cfg)
+	for id := cfg.Founders + 1; id <= servers && err == nil; id++ {
 		_, err = launcher.Add()
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
-	c := &cluster{t: t, dir: dir, servers: launcher.Servers(), addresses: launcher.Addresses(),
-		token: secret, api: apitest.New(t)}
+	c := &cluster{t: t, dir: cfg.Dir, servers: launcher.Servers(), addresses: launcher.Addresses(),
+		token: cmp.Or(cfg.Token, secret), api: apitest.New(t)}
 	t.Cleanup(c.stopAll)
 	return c
 }

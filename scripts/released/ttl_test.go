@@ -101,7 +101,8 @@ func (c *cluster) hasTTL(id int, path string, want bool) {
 	if want {
 		status = http.StatusOK
 	}
-	if r := c.api.Do("PATCH", "http://"+c.addresses[id-1]+path, ""); r.Status != status {
+	r := c.api.Do("PATCH", "http://"+c.addresses[id-1]+path, "", "Authorization", "Bearer "+c.token)
+	if r.Status != status {
 		c.t.Errorf("renewing %s at S%d: %d %s, want %d", path, id, r.Status, r.Body, status)
 	}
 }

@@ -46,9 +46,7 @@ func TestServersAreUpgradedOneByOne(t *testing.T) {
 	t.Run("0.11 with TTLs in a second group", func(t *testing.T) {
 		upgrade(t, v011, "orders", 24*time.Hour)
 	})
-	t.Run("0.12 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v012, "orders", 24*time.Hour)
-	})
+	t.Run("0.12 with TTLs in a second group", upgradeRecorded)
 }
 
 // upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
@@ -58,6 +56,14 @@ func upgrade(t *testing.T, from *release, group string, ttl time.Duration) {
 	old := from.program(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 3, 3)
+	c.upgradeAndDowngrade(old, group, ttl, func(id int, _ string) { c.stop(id) })
+}
+
+// upgradeAndDowngrade implements upgrade for a cluster that has not been started. old is the binary
+// of the release. stop must stop a server, which is then restarted with the given program.
+func (c *cluster) upgradeAndDowngrade(old, group string, ttl time.Duration,
+	stop func(id int, program string)) {
+	t := c.t
 	keys := "/v1/kv/"
 	if group != "" {
 		c.flags, keys = []string{"--groups", group}, "/v1/groups/"+group+"/kv/"
@@ -67,7 +73,7 @@ func upgrade(t *testing.T, from *release, group string, ttl time.Duration) {
 		c.awaitGroup(id, group)
 	}
 	c.do(1, "PUT", keys+"key0", "0")
-	cl, err := client.New(c.addresses, client.Options{Group: group})
+	cl, err := client.New(c.addresses, client.Options{Group: group, Token: c.token})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +96,7 @@ func upgrade(t *testing.T, from *release, group string, ttl time.Duration) {
 		done <- nil
 	}()
 	replace := func(id int, program string) {
-		c.stop(id)
+		stop(id, program)
 		before := written.Load()
 		if held != nil {
 			c.hasTTL(id%3+1, keys+"lock", true) // renews the lock while a member is down

@@ -28,6 +28,8 @@ type Network struct {
 	blocked   func(from, to raft.NodeID) bool // nil if no link is blocked
 	open      map[io.Closer]bool              // listeners and connections
 	closed    bool
+	recording bool
+	recorded  []*recordedConn
 }
 
 // New returns a Network with no relays. sender inspects the first bytes of a connection and returns
@@ -56,7 +58,7 @@ func (n *Network) Listen(to raft.NodeID, address, target string) (net.Listener, 
 			if err != nil {
 				return // the listener was closed
 			}
-			n.wait.Go(func() { n.serve(conn, to, target) })
+			n.wait.Go(func() { n.serve(n.record(conn), to, target) })
 		}
 	})
 	return l, nil
