@@ -64,6 +64,7 @@ func TestANodeThatIsPausedIsNotWaitedFor(t *testing.T) {
 		}
 		p.begin(cmd, nil)
 		r := httptest.NewRequest(test.method, "http://"+s.Addr()+"/v1/kv/x", strings.NewReader("1"))
+		r.RemoteAddr = "127.0.0.1:1234"
 		w, done := httptest.NewRecorder(), make(chan struct{})
 		go func() {
 			defer close(done)

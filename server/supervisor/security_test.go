@@ -10,6 +10,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/static"
@@ -89,8 +90,6 @@ func watchers(t *testing.T, p *program) {
 	}{
 		"no token": {"", "you can only watch; to act, enter the token from the file " +
 			filepath.Join(p.dir, "token")},
-		"a wrong token": {strings.Repeat("0", len(token)), "this is not the token of this cluster, " +
-			"so you can only watch"},
 		"the token": {token, ""},
 	} {
 		v := p.attach("", c.token)
@@ -116,14 +115,17 @@ func watchers(t *testing.T, p *program) {
 	if v.until("the header", v.remote.Ready); v.remote.Header().Why != "" {
 		t.Errorf("with the token as a header: %q", v.remote.Header().Why)
 	}
-	proxied := http.Header{"Origin": {"http://" + p.addr}, "X-Forwarded-For": {"10.0.0.9"}}
-	if v, _, err = p.dial(proxied, ""); err != nil {
-		t.Fatal(err)
-	}
-	v.remote.Hello("")
-	v.remote.Open("")
-	if v.until("the header", v.remote.Ready); v.remote.Header().Caps != 0 {
-		t.Error("somebody behind a proxy on this machine may act without the token")
+	for want, head := range map[string]http.Header{
+		denial.NoToken:  {"Origin": {"http://" + p.addr}, "X-Forwarded-For": {"10.0.0.9"}},
+		denial.BadToken: {"Authorization": {"Bearer " + strings.Repeat("0", len(token))}},
+	} {
+		if v, _, err = p.dial(head, ""); err != nil {
+			t.Fatal(err)
+		}
+		v.remote.Hello("")
+		if v.until("the denial", func() bool { return v.remote.Ended() != "" }); v.remote.Ended() != want {
+			t.Errorf("with %v, the stream ends with %q", head, v.remote.Ended())
+		}
 	}
 }
 

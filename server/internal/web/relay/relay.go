@@ -12,7 +12,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/web/attachpage"
 	"github.com/raftarium/raftarium/server/internal/web/relay/upstream"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Config holds the settings of a Relay.
@@ -60,7 +59,7 @@ func Start(ctx context.Context, cfg Config) (*Relay, error) {
 
 	watch := authz.Stream(r.page.Guard, r.localOnly(r.serveWatch))
 	r.page.Mux.Handle("GET /v1/watch", watch)
-	r.page.Mux.Handle("GET "+wire.GroupPath("{name}", "/v1/watch"), watch)
+	r.page.Mux.Handle("GET /v1/groups/{name}/watch", watch)
 	r.page.Start(cfg.Target.Log)
 	return r, nil
 }
