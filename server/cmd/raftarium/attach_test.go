@@ -123,6 +123,8 @@ func attachProcess(t *testing.T, stdin string, env []string, args ...string) (st
 	lines := bufio.NewReader(stdout)
 	address, _ := lines.ReadString('\n') // empty if attach has failed
 	title, _ := lines.ReadString('\n')
+	rest, _ := lines.Peek(lines.Buffered()) // what was printed together with the title
+	title += string(rest)
 	_ = cmd.Process.Kill()
 	_ = cmd.Wait()
 	return address + title + stderr.String(), strings.HasPrefix(address, "Raftarium: ")

@@ -46,25 +46,25 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 	}
 	defer r.Close()
 
-	fmt.Fprintf(out, "Raftarium: %s\n  %s\n", r.URL(), r.Title())
-	if o.allowControl {
-		fmt.Fprintln(out, "  anyone on this machine who has the full URL can act on the "+
-			"cluster")
-	} else {
-		fmt.Fprintln(out, "  read-only, and visible only on this machine's loopback address; to "+
-			"act, add --allow-control")
-	}
-	if r.NeedsKey() {
-		fmt.Fprintln(out, "  the full URL shows all keys and values, so keep it to yourself")
-	} else {
-		fmt.Fprintln(out, "  every user of this machine can see the keys and values")
-	}
+	fmt.Fprintf(out, "Raftarium: %s\n  %s\n  %s\n", r.URL(), r.Title(), o.relayAccess(r))
 	if target.AllowAdmin || target.User != "" || len(target.Members) > 0 {
 		fmt.Fprintln(out, "  --allow-admin, --user and --member do not apply to Raftarium")
 	}
 
 	o.lines.show(ctx, stop, out)
 	return nil
+}
+
+// relayAccess returns the line that explains who can use the relay's URL, and for what.
+func (o *attachOptions) relayAccess(r *relay.Relay) string {
+	const readOnly = "; it is read-only, and --allow-control lets it act"
+	switch {
+	case o.allowControl:
+		return "anyone on this machine who has the full URL can act on the cluster"
+	case r.NeedsKey():
+		return "the full URL shows all keys and values to anyone on this machine" + readOnly
+	}
+	return "this URL shows all keys and values to every user of this machine" + readOnly
 }
 
 // offeredKey is the annotation of --endpoints in which offerEndpoints stores a source and a value.

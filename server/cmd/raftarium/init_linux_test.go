@@ -164,7 +164,7 @@ func TestTheFoldersOfInitStartAClusterFromAnywhere(t *testing.T) {
 		t.Errorf("status printed:\n%s", out)
 	}
 	out, attached := attachProcess(t, "", []string{"RAFTARIUM_ALLOW_CONTROL=true"}, "--config", client)
-	if !attached || strings.Contains(out, "#key=") {
+	if !attached || !strings.Contains(out, "it is read-only") {
 		t.Errorf("attach, which must ignore the variable, printed:\n%s", out)
 	}
 	// Another target takes precedence over the file.

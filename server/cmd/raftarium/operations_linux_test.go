@@ -261,9 +261,10 @@ func TestRunRotatesCredentialsAndStopsWithItsTerminal(t *testing.T) {
 	p := startLimited(t, terminal, "run", "--listen", "127.0.0.1:0", "--nodes", "1", "--data", dir,
 		"--read-token-file", writeFile(t, filepath.Join(dir, "read-token"), readToken))
 	p.awaitOutput("live cluster")
-	addr := regexp.MustCompile(`http://([\d.:]+)`).FindStringSubmatch(p.output.String())[1]
-	url := "http://" + addr
-	api.Must("PUT", url+"/v1/kv/x", "1")
+	ownerURL := regexp.MustCompile(`http://([\d.:]+)/#key=(\w+)\n`)
+	printed := ownerURL.FindStringSubmatch(p.output.String())
+	addr, url := printed[1], "http://"+printed[1]
+	api.Must("PUT", url+"/v1/kv/x", "1", "Authorization", "Bearer "+printed[2])
 	leakConnections(t, addr, 50)
 	writeFile(t, filepath.Join(dir, "token"), newToken)
 	writeFile(t, filepath.Join(dir, "secret"), "the-new-secret-9876543210")
@@ -272,6 +273,11 @@ func TestRunRotatesCredentialsAndStopsWithItsTerminal(t *testing.T) {
 	}
 	p.awaitOutput("SIGHUP: reloaded")
 	api.Must("POST", url+"/v1/admin/transfer", `{"node":1}`, "Authorization", "Bearer "+newToken)
+	p.awaitOutput("the token has changed; your new URL is")
+	newKey := ownerURL.FindAllStringSubmatch(p.output.String(), -1)[1][2]
+	if h := ownPageHeader(t, addr, newKey); newKey == printed[2] || h.Why != "" {
+		t.Errorf("the key was %s and is now %s, whose page is told %q", printed[2], newKey, h.Why)
+	}
 	reader := []string{"Authorization", "Bearer " + readToken}
 	if a := api.Must("GET", url+"/metrics", "", reader...); !strings.Contains(a.Body,
 		`raftarium_up{node="S1"} 1`) {

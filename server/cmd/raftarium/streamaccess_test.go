@@ -21,7 +21,8 @@ func TestRecordAndEventsNeedAValidToken(t *testing.T) {
 	own := filepath.Join(dir, "clients-token")
 	write(t, token, []byte("the-first-read-token"))
 	write(t, own, []byte("the-first-read-token"))
-	s := serveThree(t, "--read-token-file", token, "--rotation-grace", "1ms", "--groups", "other")
+	s := serveThree(t, "--read-token-file", token, "--rotation-grace", "1ms", "--groups", "other",
+		"--require-token=false")
 	s.api.Must("PUT", "http://"+s.addrs[0]+"/v1/groups/other/kv/x", "1")
 	proxy := s.publish(1, nil) // its clients count as remote
 	ctx, cancel := context.WithTimeout(t.Context(), patience)
@@ -79,7 +80,7 @@ func TestStreamingCommandsOutlastARotationOfTheToken(t *testing.T) {
 	t.Parallel()
 	token := filepath.Join(t.TempDir(), "read-token")
 	write(t, token, []byte("read-token-number-0"))
-	s := serveThree(t, "--read-token-file", token, "--rotation-grace", "1ms")
+	s := serveThree(t, "--read-token-file", token, "--rotation-grace", "1ms", "--require-token=false")
 	proxy := s.publish(1, nil) // its clients count as remote
 	s.api.Must("PUT", "http://"+s.addrs[0]+"/v1/kv/x", "first")
 	reader := *s
