@@ -24,7 +24,8 @@ programs_for() {
 	case $1 in
 	lint) echo git node npm ruff mypy actionlint ;;
 	released | upgrades | downloads) echo git node npm ;;
-	tools | test | slow | race | race-rest | sweeps | browser) echo "$for_tests" ;;
+	slow) echo "$for_tests" nginx ;;
+	tools | test | race | race-rest | sweeps | browser) echo "$for_tests" ;;
 	wine) echo wine x86_64-w64-mingw32-ld script ;;
 	packaging) echo "$for_tests" compose kubectl promtool systemd-analyze ;;
 	browser-rest) echo "$for_tests" nginx firefox geckodriver WebKitWebDriver Xvfb ;;
