@@ -7,6 +7,8 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/google/uuid"
+
 	"github.com/raftarium/raftarium/internal/testenv/wiretap"
 )
 
@@ -37,5 +39,17 @@ func TestTheCheckForTLSUsesThePrefixOfEachAddress(t *testing.T) {
 		if bytes.Contains(tap.Sent(), []byte(token)) != isPlain {
 			t.Errorf("prefix %q: the client sent\n%s", prefix, tap.Sent())
 		}
+	}
+}
+
+func TestAPoolWithAClusterReportsThatAnAddressUsesTLS(t *testing.T) {
+	proxy := httptest.NewServer(http.RedirectHandler("https://db.example/", http.StatusFound))
+	defer proxy.Close()
+	addr := proxy.Listener.Addr().String()
+	pool := New([]string{addr}, Options{Token: "the-token-of-the-cluster", Cluster: uuid.New()})
+
+	err := pool.Probe(t.Context(), addr).Err
+	if rejected, ok := errors.AsType[*StatusError](err); !ok || !rejected.WantsTLS {
+		t.Errorf("got the error %v", err)
 	}
 }

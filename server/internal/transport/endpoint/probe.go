@@ -69,7 +69,7 @@ func (p *Pool) Probe(ctx context.Context, addr string) View {
 	case v.Err == nil:
 		p.markListedSeeds(addr, &v.Metadata)
 		v.Err = p.pin(addr, v.Cluster, time.Since(begun))
-	case errors.As(v.Err, &rejected) && rejected.fromProxy():
+	case errors.As(v.Err, &rejected) && rejected.fromProxy() && !rejected.WantsTLS:
 		v.Err = cmp.Or(p.pinByRead(ctx, &v), v.Err)
 	}
 	switch {
