@@ -91,6 +91,7 @@ var routes = []route{
 	{in: serve, pattern: "GET /v1/peer", need: member},
 	{in: serve, pattern: "GET /v1/stream", need: member},
 	{in: serve, pattern: "POST /v1/propose", need: member},
+	{in: serve, pattern: "POST /v1/reauthenticate", need: member},
 
 	{in: api, pattern: "GET /v1/groups/{unknown}/", need: read, path: "/v1/groups/unknown/status"},
 
@@ -132,7 +133,7 @@ func (r route) target() string {
 }
 
 // serverWide matches the paths under /v1/ that groups do not have.
-var serverWide = regexp.MustCompile(`^/v1/(groups|peer|attach|class|qr)`)
+var serverWide = regexp.MustCompile(`^/v1/(groups|peer|reauthenticate|attach|class|qr)`)
 
 // routesOf returns the rows that apply to a program, with those of its groups.
 func routesOf(p *program) (all []route) {
