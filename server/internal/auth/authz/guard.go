@@ -203,8 +203,10 @@ func (g *Guard) refuse(w http.ResponseWriter, rights Rights) {
 
 	w.Header().Set("WWW-Authenticate", `Bearer realm="raftarium"`)
 	text := "missing or wrong token; send it as 'Authorization: Bearer TOKEN'"
-	if len(g.tokens()) == 0 {
+	if !g.hasToken() {
 		text = "this request needs a token, and this server has none: start it with --token-file"
+	} else if len(g.tokens()) == 0 {
+		text += "; this server has only a read-only token, so for writes start it with --token-file"
 	}
 	respond.WriteProblem(w, &respond.Problem{Status: http.StatusUnauthorized, Text: text})
 }
