@@ -6,12 +6,10 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
-	"sync"
 	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/client"
 )
 
 // openDirectory returns a directory that everyone may use, and clears the umask until the test
@@ -52,25 +50,7 @@ func TestServeRestoreAndDoctorCreatePrivateFiles(t *testing.T) {
 	at := func(name string) string { return filepath.Join(dir, name) }
 
 	p := serveLimited(t, dir, 1, address, "--groups", "other")
-	c, err := client.New(address, client.Options{Give: patience})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-
-	var writers sync.WaitGroup
-	for range 200 { // a snapshot is taken every 10,000 entries
-		writers.Go(func() {
-			for range 51 {
-				if _, err := c.Put(t.Context(), "x", nil); err != nil {
-					t.Error(err)
-					return
-				}
-			}
-		})
-	}
-	writers.Wait()
-	p.awaitOutput("a snapshot was taken")
+	p.forceSnapshot(address[0])
 	says(t, 0, []string{"backup", at("backup"), "--endpoints", address[0]})
 	p.kill()
 

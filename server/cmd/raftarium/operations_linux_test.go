@@ -75,6 +75,31 @@ func (p *limited) awaitOutput(text string) {
 	until(p.t, "it prints "+text, func() bool { return strings.Contains(p.output.String(), text) })
 }
 
+// forceSnapshot writes to the server at address until it has taken a snapshot.
+func (p *limited) forceSnapshot(address string) {
+	t := p.t
+	t.Helper()
+	c, err := client.New([]string{address}, client.Options{Give: patience})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close()
+
+	var writers sync.WaitGroup
+	for range 200 { // a snapshot is taken every 10,000 entries
+		writers.Go(func() {
+			for range 51 {
+				if _, err := c.Put(t.Context(), "x", nil); err != nil {
+					t.Error(err)
+					return
+				}
+			}
+		})
+	}
+	writers.Wait()
+	p.awaitOutput("a snapshot was taken")
+}
+
 func writeFile(t *testing.T, path, text string) string {
 	t.Helper()
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
@@ -134,24 +159,7 @@ func TestIdleConnectionsStopNeitherSnapshotsNorPeers(t *testing.T) {
 	leakConnections(t, addrs[0], 140)
 	first.awaitOutput("too many connections")
 	serveLimited(t, dir, 2, addrs) // needed for a quorum
-	c, err := client.New(addrs[:1], client.Options{Give: patience})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer c.Close()
-	var writers sync.WaitGroup
-	for range 200 { // a snapshot is taken every 10,000 entries
-		writers.Go(func() {
-			for range 51 {
-				if _, err := c.Put(t.Context(), "x", nil); err != nil {
-					t.Error(err)
-					return
-				}
-			}
-		})
-	}
-	writers.Wait()
-	first.awaitOutput("a snapshot was taken")
+	first.forceSnapshot(addrs[0])
 	metrics := api.Must("GET", url+"/metrics", "").Body
 	shed := regexp.MustCompile(`(?m)^raftarium_connections_shed_total\{.*why="idle".* (\d+)$`)
 	if n, _ := strconv.Atoi(shed.ReplaceAllString(shed.FindString(metrics), "$1")); n < 300 {
