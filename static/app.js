@@ -1,9 +1,9 @@
 // Puts the page together: the stage, the source, the panels, the keys and the public API. It comes
 // when the poster is shown (start/begin.js), and what it wires acts for itself from then on.
 
-import { takeFragmentToken } from "./addresses/fragment-token.js";
+import "./addresses/address-key.js"; // first, because other modules read the address
 import { trackPlaces } from "./addresses/history.js";
-import { inspectedIn, placeOf, settingIn, tourIn } from "./addresses/uri.js";
+import { inspectedIn, liveUri, placeOf, settingIn, tourIn } from "./addresses/uri.js";
 import { watchClicks } from "./commands/clicked.js";
 import { guardDoublePresses } from "./commands/double-press.js";
 import { guardRangeInputs } from "./panels/sliders.js";
@@ -78,7 +78,7 @@ const FIRST_MODES = {
 };
 
 const carrier = new Carrier(built, {
-	open: stream => stage.connected(stream),
+	open: (stream, key, relayed) => stage.connected(stream, key, relayed),
 	frame: (bytes, stream) => stage.feed(bytes, stream),
 	lost: (text, stream) => stage.disconnected(text, stream),
 	file: uri => files().then(desk => desk.bytes(uri)),
@@ -99,9 +99,13 @@ const carrier = new Carrier(built, {
 	earlier: (rules, programs) => fetched("sharing/earlier", false).then(m => m.engine(rules, programs, toast)),
 });
 
-// Only the fragment differs if the address of `raftarium attach` is pasted into its open page.
-takeFragmentToken("key");
-addEventListener("hashchange", () => takeFragmentToken("key") && location.reload());
+// A link with a key was pasted into the address bar. It is for the open token card, or for the shown cluster.
+addEventListener("keychange", ({ detail: server }) => {
+	const card = find("token-card"), uri = card?.open ? card.address : page.uri;
+	if (!stage.alive || !/^wss?:/.test(uri) || placeOf(uri) !== placeOf(server)) return;
+	card?.close();
+	carryOut({ type: "open", uri: liveUri(uri) });
+});
 
 api.attach(() => board.view, send, page.why);
 for (const panel of document.querySelectorAll(":defined")) if (panel instanceof Panel) board.add(panel);
@@ -194,6 +198,7 @@ function offer() {
 		send: (bytes, stream) => carrier.send(bytes, stream),
 		open: (uri, stream, after) => carrier.open(uri, stream, after),
 		close: stream => carrier.close(stream),
+		keyRefused: stream => carrier.keyRefused(stream),
 		view: (bytes, n) => board.take(bytes, n),
 		wake,
 		clearCanvas,

@@ -32,7 +32,7 @@ func TestLibrary(t *testing.T) {
 	cmd := exec.Command(node, "--test", "--test-reporter=tap", "lib.test.mjs", "lessons.test.mjs",
 		"editor.test.mjs", "saved-work.test.mjs", "work-files.test.mjs", "carry-over.test.mjs",
 		"course.test.mjs", "marks.test.mjs", "clipboard.test.mjs", "links.test.mjs",
-		"pasted-logs.test.mjs", "search.test.mjs", "halves.test.mjs")
+		"pasted-logs.test.mjs", "search.test.mjs", "halves.test.mjs", "keys.test.mjs")
 	cmd.Dir = dir
 	if out, err := cmd.CombinedOutput(); err != nil {
 		t.Errorf("the tests in static/testdata failed: %v\n%s", err, passedTest.ReplaceAll(out, nil))

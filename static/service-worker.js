@@ -103,12 +103,14 @@ async function got(url, cache) {
 async function begin() {
 	await self.clients.claim();
 	await sweep();
-	for (const client of await strandedPages()) {
-		// Navigating to the same address with a fragment would only scroll. before-paint.js removes the ";".
-		const url = new URL(client.url);
-		if (url.hash) url.search += ";";
-		client.navigate(url).catch(() => {});
-	}
+	for (const client of await strandedPages()) reload(client);
+}
+
+function reload(client) {
+	// Navigating to the same address with a fragment would only scroll. before-paint.js removes the ";".
+	const url = new URL(client.url);
+	if (url.hash) url.search += ";";
+	client.navigate(url).catch(() => {});
 }
 
 /** strandedPages returns the open pages that cannot start and cannot update themselves, because they
@@ -164,9 +166,7 @@ async function retire() {
 		if (name.startsWith(OURS)) await caches.delete(name);
 	}
 	await self.registration.unregister();
-	for (const client of await self.clients.matchAll({ type: "window" })) {
-		client.navigate(client.url).catch(() => {});
-	}
+	for (const client of await self.clients.matchAll({ type: "window" })) reload(client);
 }
 
 const kept = () => caches.match(self.registration.scope, { cacheName: PAGE });

@@ -59,7 +59,8 @@ func TestModulesLoadFilesThroughParts(t *testing.T) {
 		"features/ask/offline-worker.js",
 		// These send requests to a server.
 		"features/lab/lab-program.js", "features/servers/identify.js",
-		"features/servers/refusal.js", "connection/own-server.js"}
+		"features/servers/refusal.js", "connection/own-server.js",
+		"features/classroom/class-bar.js"}
 	comment := regexp.MustCompile(`(?s)/\*\*.*?\*/`)
 	load := regexp.MustCompile(`\b(?:fetch|new Worker|import)\([^)]*\)(\.catch\(partFailed\))?`)
 	for name, body := range modules(t) {

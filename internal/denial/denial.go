@@ -15,11 +15,19 @@ const (
 	NoKey = "a link with a key is needed to watch this cluster"
 	// BadToken is sent to a viewer whose token is not accepted, also in the middle of a stream.
 	BadToken = "the token is wrong or has been revoked"
+	// BadKey is never sent. The web UI shows it if it has dropped a refused key, and is then denied
+	// access without that key too.
+	BadKey = "the key in the link is wrong or no longer valid"
 )
 
 // Is reports whether the text of an End frame is a denial. Reconnecting to the same server with the
 // same token would not help.
-func Is(why string) bool { return why == NoToken || why == NoKey || why == BadToken }
+func Is(why string) bool {
+	return why == NoToken || why == NoKey || why == BadToken || why == BadKey
+}
+
+// NeedsKey reports whether a denial asks for a printed link, and not for a token.
+func NeedsKey(why string) bool { return why == NoKey || why == BadKey }
 
 // NeedsControl reports whether the reason why a viewer may only watch (trace.Header.Why) says that
 // no token would help, because commands are possible only through 'raftarium attach

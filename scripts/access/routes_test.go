@@ -108,6 +108,7 @@ var routes = []route{
 	{in: run, pattern: "GET /v1/class/{name}", need: public, try: upgrade},
 	{in: run, pattern: "GET /v1/class/{name}", need: control, try: present},
 	{in: run, pattern: "GET /v1/qr", need: public},
+	{in: run, pattern: "POST /v1/qr", need: public},
 
 	{in: lab, pattern: "GET /v1/lab", need: read, try: watchShows},
 	{in: lab, pattern: "GET /v1/lab/runs/{id}", need: read, try: watchLabRun},

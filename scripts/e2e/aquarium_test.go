@@ -22,6 +22,9 @@ type aquarium struct {
 	url string // http://127.0.0.1:PORT, or https://
 	dir string
 	cmd *exec.Cmd
+
+	// The fragments of the printed URLs, as "#key=...". They are empty if there is no such key.
+	ownerKey, viewerKey string
 }
 
 const program = "../../bin/raftarium"
@@ -101,7 +104,7 @@ func begin(binary, dir string, args ...string) (*aquarium, error) {
 	}
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {
-		if a.url = regexp.MustCompile(`https?://\S+`).FindString(lines.Text()); a.url != "" {
+		if a.read(lines.Text()) {
 			go func() {
 				for lines.Scan() {
 				}
@@ -110,6 +113,22 @@ func begin(binary, dir string, args ...string) (*aquarium, error) {
 		}
 	}
 	return nil, errors.Join(fmt.Errorf("raftarium run said no address: %w", lines.Err()), a.end())
+}
+
+var printedURL = regexp.MustCompile(`(https?://[^\s/]+)[^\s#]*(#key=\w+)?`)
+
+// read takes the URL in a line of the program's output, and reports whether that was the last one.
+func (a *aquarium) read(line string) bool {
+	match := printedURL.FindStringSubmatch(line)
+	switch {
+	case match == nil:
+		return strings.Contains(line, "need the token in") // it follows the URLs
+	case a.url == "":
+		a.url, a.ownerKey = match[1], match[2]
+		return a.ownerKey == ""
+	}
+	a.viewerKey = match[2]
+	return true
 }
 
 // end asks the program to end, and waits for it.

@@ -133,6 +133,21 @@ func open(t testing.TB, url string, width, height int,
 	default:
 		ctx, stop = chromedp.NewContext(common(), chromedp.WithNewBrowserContext())
 	}
+	return openIn(t, ctx, stop, url, width, height)
+}
+
+// newTab goes to an address in another tab, which shares the profile of b.
+func (b *browser) newTab(url string) *browser {
+	b.t.Helper()
+	ctx, stop := chromedp.NewContext(b.ctx)
+	return openIn(b.t, ctx, stop, url, 1280, 800)
+}
+
+// openIn goes to an address in the new tab of a context.
+func openIn(t testing.TB, ctx context.Context, stop context.CancelFunc, url string,
+	width, height int) *browser {
+	t.Helper()
+	_, bench := t.(*testing.B)
 	b := newBrowser(t, ctx, stop)
 	t.Cleanup(b.witness)
 	b.size(width, height, 1)

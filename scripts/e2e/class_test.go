@@ -1,10 +1,10 @@
 package e2e
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
-
-	"github.com/chromedp/chromedp"
 )
 
 // says gives what the line of the class says.
@@ -99,39 +99,24 @@ func TestAClassFollowsItsPresenter(t *testing.T) {
 	pupil.quiet()
 }
 
-// TestAPresenterBringsTheToken is refused as a page is that another machine has loaded: the token
-// lets it present, and who has copied the presenter's address follows.
+// TestAPresenterBringsTheToken has no key: the token lets it present, and who has copied the
+// presenter's address follows.
 func TestAPresenterBringsTheToken(t *testing.T) {
-	a := start(t, "--nodes", "1")
-	refused := `window.WebSocket = class extends WebSocket {
-		send(data) {
-			if (data !== '{"token":""}') return super.send(data);
-			this.onclose({ code: 1008, reason: "the token is needed" });
-		}
-	}`
-	teacher := open(t, "about:blank", 1280, 800)
-	teacher.beforePage(refused)
-	teacher.run(chromedp.Navigate(a.url + "/?scenario=election"))
-	eval[any](teacher, `raftarium.ready.then(() => 1)`)
+	a := startWithKeys(t)
+	teacher := visit(t, a, "?scenario=election")
 	eval[any](teacher, `document.dispatchEvent(new CustomEvent("intent",
 		{ detail: { type: "class", act: "teach" } }))`)
 	teacher.waitFor("it is asked for", `document.querySelector("class-bar form")?.checkVisibility()`)
-	shotsOf(teacher, "class-token", [2]int{360, 780}, [2]int{1280, 800})
-	eval[any](teacher, `(form => {
-		form.elements.token.value = "secret";
-		form.requestSubmit();
-	})(document.querySelector("class-bar form"))`)
-	teacher.until("the class has begun", func(state) bool {
-		return strings.HasPrefix(teacher.says(), "The class follows at ")
-	})
-	copied := eval[string](teacher, `location.href`)
+	teacher.shots("class-token")
+	token, err := os.ReadFile(filepath.Join(a.dir, "token"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	teacher.submit("class-bar form", string(token))
+	teacher.waitForText("class-bar", "The class follows at ")
 
-	pupil := open(t, "about:blank", 1280, 800)
-	pupil.beforePage(refused)
-	pupil.run(chromedp.Navigate(copied))
-	pupil.until("who has copied the address follows", func(state) bool {
-		return strings.HasPrefix(pupil.says(), "You follow ")
-	})
+	pupil := open(t, eval[string](teacher, `location.href`), 1280, 800)
+	pupil.waitForText("class-bar", "You follow ")
 	teacher.quiet()
 	pupil.quiet()
 }

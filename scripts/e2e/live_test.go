@@ -164,7 +164,7 @@ func TestAWatcherBringsTheToken(t *testing.T) {
 		t.Fatal(err)
 	}
 	a := start(t, "--nodes", "1", "--allow-origin", page.url)
-	b := visit(t, page, "?attach=ws://"+a.host())
+	b := visit(t, page, "?attach=ws://"+a.host()+a.viewerKey)
 	b.until("the live cluster is shown", func(s state) bool { return len(s.Nodes) == 1 && hasLeader(s) })
 	if why := b.ask(`{type: "kill", node: 1}`); why == "" {
 		t.Error("a page from elsewhere killed a node without the token")

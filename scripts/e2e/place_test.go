@@ -428,9 +428,12 @@ func TestATokenThatIsPastedIntoTheLabsTabIsTaken(t *testing.T) {
 	b := open(t, startLab(t, testenv.Node(t), "testdata/generous.cjs"), 1000, 600)
 	b.waitFor("the lab is shown", shown, "lab-card .calm-card")
 	b.navigateBy(`location.hash = "token=pasted"`)
-	b.waitFor("the token has moved to its storage", `location.hash === ""
-		&& sessionStorage.getItem("raftarium.token").includes("pasted")`)
+	const stored = `JSON.stringify([{...sessionStorage}, {...localStorage}]).includes("pasted")`
+	b.waitFor("the refused token is gone", `location.hash === "" && !`+stored)
+
+	// The token of the printed address is still there, also for a new tab.
+	const source = `document.querySelector("source-view [aria-current]")`
 	b.run(chromedp.Reload())
-	b.waitForLoaded("it is stored nowhere else", `Object.keys(sessionStorage)
-		.filter(key => sessionStorage.getItem(key).includes("pasted")).join() === "raftarium.token"`)
+	b.waitForLoaded("the source is shown", "Boolean("+source+")")
+	b.newTab(eval[string](b, `location.href`)).waitFor("the source is shown", source)
 }

@@ -87,14 +87,17 @@ func TestThePageWorksBehindAProxy(t *testing.T) {
 		fmt.Sprintf(plain, "proxy_set_header Host $http_host;"),
 		fmt.Sprintf(plain, "location /start/begin.js { return 403; }"))...)
 
-	b := open(t, urls[0]+"/?nodes=3", 1280, 800)
+	b := open(t, urls[0]+"/?nodes=3"+a.viewerKey, 1280, 800)
 	b.openLiveCluster()
-	b.run(chromedp.Navigate(urls[1] + "/raft/?scenario=election"))
+	b.run(chromedp.Navigate(urls[1] + "/raft/?scenario=election" + a.viewerKey))
 	eval[any](b, `raftarium.ready.then(() => 1)`)
 	b.until("a scenario is shown below the path", func(s state) bool {
 		return strings.Contains(b.card(".count"), "step 1 of")
 	})
 	b.openLiveCluster()
+	b.run(chromedp.Navigate(urls[1] + "/raft/?live" + a.ownerKey))
+	b.showsAs(owner)
+	b.newTab(urls[1] + "/raft/index.html?live").showsAs(owner)
 	b.joinMissingClass(urls[1] + "/raft/?follow=reef-10")
 
 	for i, says := range []string{"--allow-origin " + urls[2], "Upgrade and Connection"} {
@@ -123,7 +126,7 @@ func (b *browser) openLiveCluster() {
 		return s.Source == "live" && len(s.Nodes) == 1 && hasLeader(s)
 	})
 	if why := b.ask(`{type: "kill", node: 1}`); why == "" {
-		b.t.Error("somebody behind a proxy killed a node without the token")
+		b.t.Error("somebody behind a proxy killed a node with the viewer key")
 	}
 }
 

@@ -36,10 +36,11 @@ type said struct {
 }
 
 // heard is what a presenter is told. Host is where others reach the page, when it is not where the
-// presenter does.
+// presenter does. Key is the viewer key for the pupils' link, if the server uses keys.
 type heard struct {
 	Pupils int    `json:"pupils"`
 	Host   string `json:"host,omitempty"`
+	Key    string `json:"key,omitempty"`
 }
 
 // parting is how a connection ends: with a status and a sentence; without, somebody has gone.
@@ -83,7 +84,7 @@ func (c *classes) say(k *class, number int, s *said) bool {
 		return false
 	}
 	if s.Run != nil {
-		k.run = part{s.Run, k.run.n + 1}
+		k.run = part{publicRun(s.Run), k.run.n + 1}
 	}
 	if s.Moment != nil {
 		k.moment = part{s.Moment, k.moment.n + 1}
@@ -175,7 +176,7 @@ func (k *class) toPupil() func() (any, *parting) {
 }
 
 // toPresenter gives how many follow, whenever that has changed.
-func (k *class) toPresenter(number int, host string) func() (any, *parting) {
+func (k *class) toPresenter(number int, host, key string) func() (any, *parting) {
 	pupils := -1
 	return func() (any, *parting) {
 		switch {
@@ -187,6 +188,6 @@ func (k *class) toPresenter(number int, host string) func() (any, *parting) {
 			return nil, nil
 		}
 		pupils = k.pupils
-		return heard{pupils, host}, nil
+		return heard{pupils, host, key}, nil
 	}
 }

@@ -14,9 +14,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/hub"
 )
 
 // school serves classes over pipes, in a time of its own: all that was begun must have ended when
@@ -33,7 +33,7 @@ func inSchool(t *testing.T, f func(s *school)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
 		s := &school{t: t, conns: make(chan net.Conn), classes: newClasses(
-			func(v hub.Visitor) bool { return v.Token == "please" },
+			&server.Guard{Bind: "school:80", Token: "please"},
 			func(*http.Request) string { return "school:80" })}
 		mux := http.NewServeMux()
 		mux.Handle("GET /v1/class/{name}", s.classes)
@@ -202,10 +202,10 @@ func TestAPresenterIsHeldBack(t *testing.T) {
 func TestAClassWaitsForItsPresenter(t *testing.T) {
 	inSchool(t, func(s *school) {
 		teacher := s.present("reef", 0)
-		teacher.say(`{"run":1,"moment":1}`)
+		teacher.say(`{"run":{"live":true},"moment":1}`)
 		synctest.Wait()
 		one := s.open("reef")
-		one.hears(`{"run":1,"moment":1}`)
+		one.hears(`{"run":{"live":true},"moment":1}`)
 		_ = teacher.conn.CloseNow()
 		one.hears(`{"away":true}`)
 		time.Sleep(awayTime - time.Second)
@@ -221,12 +221,12 @@ func TestAClassWaitsForItsPresenter(t *testing.T) {
 func TestASecondPresenterTakesOver(t *testing.T) {
 	inSchool(t, func(s *school) {
 		first := s.present("reef", 0)
-		first.say(`{"run":1}`)
+		first.say(`{"run":{"uri":"sim:1"}}`)
 		second := s.present("reef", 0)
 		first.ends(statusReplaced, "another page is now presenting to this class")
-		second.say(`{"run":2}`)
+		second.say(`{"run":{"uri":"sim:2"}}`)
 		synctest.Wait()
-		s.open("reef").hears(`{"run":2}`)
+		s.open("reef").hears(`{"run":{"uri":"sim:2"}}`)
 	})
 }
 
@@ -235,8 +235,7 @@ func TestWhoMayNotPresentIsToldWhy(t *testing.T) {
 		for hello, want := range map[string]websocket.CloseError{
 			`{}`: {Code: websocket.StatusPolicyViolation,
 				Reason: "presenting from here needs the token of this cluster"},
-			`{"token":"x"}`: {Code: websocket.StatusPolicyViolation,
-				Reason: "presenting from here needs the token of this cluster"},
+			`{"token":"x"}`: {Code: statusWrongCredential, Reason: denial.BadToken},
 			`please`: {Code: websocket.StatusInvalidFramePayloadData,
 				Reason: `the first frame must be {"token": ""}`},
 		} {

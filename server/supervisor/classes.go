@@ -10,7 +10,9 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
@@ -31,12 +33,16 @@ const (
 // statusReplaced ends the connection of a presenter in whose place another one has come.
 const statusReplaced websocket.StatusCode = 4001
 
+// statusWrongCredential ends the connection of a presenter whose token or key is not valid. The web
+// UI then drops that key.
+const statusWrongCredential websocket.StatusCode = 4002
+
 // classes lets the pages of a class follow a presenter's page: the websocket /v1/class/{name}. It
-// keeps the newest of what a presenter says and hands that on; what it means only pages know. A
-// second presenter of a name takes over, so that a page that was lost can be followed by its next.
+// keeps the newest of what a presenter says and forwards its public part (publicRun). A second
+// presenter of a name takes over, so that a page that was lost can be followed by its next.
 type classes struct {
-	may  func(hub.Visitor) bool     // whether somebody may present
-	host func(*http.Request) string // where others reach the page
+	guard *server.Guard              // decides who may present
+	host  func(*http.Request) string // where others reach the page
 
 	ctx    context.Context
 	cancel context.CancelFunc
@@ -49,8 +55,8 @@ type classes struct {
 	closed   bool
 }
 
-func newClasses(may func(hub.Visitor) bool, host func(*http.Request) string) *classes {
-	c := &classes{may: may, host: host, named: map[string]*class{}}
+func newClasses(guard *server.Guard, host func(*http.Request) string) *classes {
+	c := &classes{guard: guard, host: host, named: map[string]*class{}}
 	c.ctx, c.cancel = context.WithCancel(context.Background())
 	return c
 }
@@ -109,10 +115,20 @@ func (c *classes) enter() bool {
 
 // present takes what a page says to its class, until that page goes or another one comes.
 func (c *classes) present(conn *websocket.Conn, r *http.Request, name string) {
-	if no := c.greet(conn, r); no != nil {
+	token, no := c.greet(conn)
+	if no != nil {
 		dismiss(conn, no)
 		return
 	}
+
+	// The key is read before the check, so that a revoked token never learns the next viewer key.
+	viewerKey := authz.ViewerKey(c.guard)
+	refusal := func() *parting { return c.refusal(r, token) }
+	if no := refusal(); no != nil {
+		dismiss(conn, no)
+		return
+	}
+
 	k, number, no := c.begin(name)
 	if no != nil {
 		dismiss(conn, no)
@@ -123,15 +139,15 @@ func (c *classes) present(conn *websocket.Conn, r *http.Request, name string) {
 	go func() {
 		defer close(read)
 		defer cancel()
-		c.end(k, number, c.hear(ctx, conn, k, number))
+		c.end(k, number, c.hear(ctx, conn, k, number, refusal))
 	}()
-	dismiss(conn, c.tell(ctx, conn, k, k.toPresenter(number, c.host(r))))
+	dismiss(conn, c.tell(ctx, conn, k, k.toPresenter(number, c.host(r), viewerKey)))
 	cancel()
 	<-read
 }
 
-// greet reads the first frame, {"token": ""}, and says why who sent it may not present.
-func (c *classes) greet(conn *websocket.Conn, r *http.Request) *parting {
+// greet reads the first frame, {"token": ""}, and returns its token or key.
+func (c *classes) greet(conn *websocket.Conn) (string, *parting) {
 	c.mu.Lock()
 	full := c.greeting >= mostGreeting
 	if !full {
@@ -139,8 +155,7 @@ func (c *classes) greet(conn *websocket.Conn, r *http.Request) *parting {
 	}
 	c.mu.Unlock()
 	if full {
-		return &parting{websocket.StatusTryAgainLater, "too many pages are trying to present; " +
-			"try again"}
+		return "", later("too many pages are trying to present; try again")
 	}
 	defer func() {
 		c.mu.Lock()
@@ -155,19 +170,32 @@ func (c *classes) greet(conn *websocket.Conn, r *http.Request) *parting {
 	_, b, err := conn.Read(ctx)
 	switch {
 	case err != nil:
-		return &parting{}
+		return "", &parting{}
 	case json.Unmarshal(b, &hello) != nil:
-		return &parting{websocket.StatusInvalidFramePayloadData,
+		return "", &parting{websocket.StatusInvalidFramePayloadData,
 			`the first frame must be {"token": ""}`}
-	case !c.may(hub.Visitor{Request: r, Token: hello.Token}):
-		return &parting{websocket.StatusPolicyViolation,
-			"presenting from here needs the token of this cluster"}
 	}
-	return nil
+	return hello.Token, nil
 }
 
-// hear takes the frames of a presenter, no more of them than pupils can follow.
-func (c *classes) hear(ctx context.Context, conn *websocket.Conn, k *class, number int) error {
+// refusal returns why a page may not present, or nil if it may.
+func (c *classes) refusal(r *http.Request, token string) *parting {
+	why := "presenting from here needs the token of this cluster"
+	switch {
+	case authz.MayControl(c.guard, r, token):
+		return nil
+	case token != "" && authz.RightsOf(c.guard, r, token) == authz.NoRights:
+		return &parting{statusWrongCredential, denial.BadToken}
+	case c.guard.Keys:
+		why = "presenting needs the first URL that Raftarium printed when it was started"
+	}
+	return &parting{websocket.StatusPolicyViolation, why}
+}
+
+// hear takes the frames of a presenter, no more of them than pupils can follow. It calls
+// refusal for each frame, because the presenter's credential may have been revoked.
+func (c *classes) hear(ctx context.Context, conn *websocket.Conn, k *class, number int,
+	refusal func() *parting) error {
 	pace := time.NewTicker(sayEvery)
 	defer pace.Stop()
 	for {
@@ -175,6 +203,11 @@ func (c *classes) hear(ctx context.Context, conn *websocket.Conn, k *class, numb
 		if err != nil {
 			return err
 		}
+		if no := refusal(); no != nil {
+			dismiss(conn, no)
+			return nil
+		}
+
 		var s said
 		if err := json.Unmarshal(b, &s); err != nil {
 			dismiss(conn, &parting{websocket.StatusInvalidFramePayloadData, "frames must be JSON"})

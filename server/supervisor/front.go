@@ -50,7 +50,7 @@ func newFront(s *Supervisor) (*front, error) {
 
 	f.proxy = f.newProxy()
 	f.limitConnections()
-	f.classes = newClasses(func(v hub.Visitor) bool { return f.may(v) == "" }, f.externalHost)
+	f.classes = newClasses(f.guard, f.externalHost)
 	mux := http.NewServeMux()
 	mux.Handle("/", static.Handler())
 	mux.HandleFunc("GET /v1/watch", func(w http.ResponseWriter, r *http.Request) {
@@ -62,6 +62,7 @@ func newFront(s *Supervisor) (*front, error) {
 	mux.Handle("POST /v1/attach", f.asked)
 	mux.Handle("GET /v1/class/{name}", f.classes)
 	mux.HandleFunc("GET /v1/qr", qrcode.ServeSVG)
+	mux.HandleFunc("POST /v1/qr", qrcode.ServeSVG)
 	mux.Handle("GET /v1/status", api.RequireCluster(s.cluster.UUID,
 		f.guard.Client(http.HandlerFunc(f.status))))
 	mux.HandleFunc("GET /healthz", f.health)

@@ -180,7 +180,7 @@ export function trackPlaces(current, open) {
 	});
 	addEventListener("hashchange", () => {
 		if (history.state) return; // popstate has handled it
-		if (/^#(token|key)=/.test(location.hash)) return; // another listener takes the secret (fragment-token.js)
+		if (/^#(token|key)=/.test(location.hash)) return; // another listener takes the secret (address-key.js)
 		if (/^#(v\d+|text|code)=/.test(location.hash)) arrive(newId()); // another script or program
 		else setAddress(entry.href); // a jump within the page
 	});

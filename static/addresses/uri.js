@@ -255,7 +255,8 @@ export const barred = address => (isSecure() && /^ws:/.test(address) && !isHere(
  * "#token=", which the stage puts into its first frame; it is never part of an address on the wire.
  */
 export function liveUri(typed) {
-	const bare = typed.trim().split("#")[0];
+	// The query of a printed link is for the web UI, and not for the cluster.
+	const bare = typed.trim().split("#")[0].replace(/\?(live|(follow|teach)=[\w-]*)$/, "");
 	const named = bare.replace(/^https?:\/\//, "");
 	const address = /^wss?:\/\//.test(bare) ? bare : schemeFor(bare) + named;
 	const token = tokenFor(address);

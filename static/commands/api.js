@@ -47,11 +47,12 @@ export class Answers {
 
 	/** take hands out a view's answers. */
 	take(list) {
-		for (const { ticket, accepted, why, link, interrupted, denied } of list) {
+		for (const { ticket, accepted, why, link, interrupted, denied, needsKey } of list) {
 			const answer = accepted ? { accepted } : { accepted, why: why ?? "" };
 			if (link) answer.link = link;
 			if (interrupted) answer.interrupted = true;
 			if (denied) answer.denied = true;
+			if (needsKey) answer.needsKey = true;
 			const resolve = this.#waiting.get(ticket);
 			this.#waiting.delete(ticket);
 			if (resolve) resolve(answer);

@@ -7,6 +7,7 @@ import { askLocalServer } from "./attach-fallback.js";
 import { fetched } from "../start/on-demand.js";
 import { LocalAccess } from "./local-network.js";
 import { ownServerIsDown, RESTART_RUN } from "./own-server.js";
+import { credentialFor, dropKey, keyFor } from "../addresses/keys.js";
 import { barred, engineOf, groupOf, isBuildRun, isLabRun, rulesOf } from "../addresses/uri.js";
 import { withCommand } from "../text/advice.js";
 
@@ -27,7 +28,7 @@ export const transports = {};
 export class Carrier {
 	#programs;   // a Promise of programs() of start/programs.js
 	#rules = 0;  // the version of today's simulation; known before anything is opened
-	#to;         // {open(stream), frame(bytes, stream), lost(text, stream), and of a recording
+	#to;         // {open(stream, key, relayed), frame(bytes, stream), lost(text, stream), and of a recording
 	             // file(uri), a Promise<ArrayBuffer>, and told(uri, about); moment(uri), the same for
 	             // what a simulation begins with; aside(uri, told, stream), which receives a live
 	             // cluster's event history and metrics; run(uri, report), which receives a simulation's settings or its
@@ -82,9 +83,9 @@ export class Carrier {
 		this.#transports.set(stream, transport);
 		const ifMine = f => value => { if (this.#transports.get(stream) === transport) f(value); };
 		transport.start({
-			open: ifMine(() => {
+			open: ifMine(({ key, relayed } = {}) => {
 				this.#opened.add(stream);
-				this.#to.open(stream);
+				this.#to.open(stream, key, relayed);
 			}),
 			frame: ifMine(bytes => this.#to.frame(bytes, stream)),
 			run: ifMine(report => this.#to.run(uri, report)),
@@ -97,6 +98,9 @@ export class Carrier {
 
 	/** send carries a frame up; the bytes are the caller's again when it returns. */
 	send(bytes, stream = 0) { this.#transports.get(stream)?.send(bytes.slice().buffer); }
+
+	/** keyRefused drops the key that a stream's connection has presented. */
+	keyRefused(stream) { this.#transports.get(stream)?.dropKey(); }
 
 	/** close lets go of a stream's transport, or of all. */
 	close(stream) {
@@ -221,6 +225,7 @@ class Socket {
 	#closed = false;
 	#aside;
 	#reconnects; // the cluster was connected before, possibly at another address
+	#presented = null; // {server, key, relayed} of the open connection
 
 	constructor(url, aside, reconnects) {
 		this.#reconnects = reconnects;
@@ -260,7 +265,8 @@ class Socket {
 			opened = true;
 			Socket.#reached.add(this.#url);
 			wait(PATIENCE);
-			to.open();
+			this.#presented = this.#keyFor(through);
+			to.open(this.#presented);
 		};
 		socket.onmessage = e => {
 			if (!(e.data instanceof ArrayBuffer)) return void (e.data && this.#aside(JSON.parse(e.data)));
@@ -284,6 +290,17 @@ class Socket {
 		wait(Socket.#reached.has(this.#url) ? HURRY : PATIENCE);
 		this.#socket = socket;
 	}
+
+	// A connection that the page's own server relays needs that server's credential (wasm/line/key.go).
+	#keyFor(through) {
+		if (through !== this.#url) return { server: location.href, key: credentialFor(location.href), relayed: true };
+
+		// A proxy may forward any other path of the same host to a different server.
+		const server = /^([^?]*\/)v1\/(watch|groups\/[^/]+\/watch|lab\/runs\/\w+)(\?|$)/.exec(through)?.[1];
+		return { server, key: server ? keyFor(server) : "", relayed: false };
+	}
+
+	dropKey() { dropKey(this.#presented.server, this.#presented.key); }
 
 	send(buffer) {
 		if (this.#socket?.readyState === WebSocket.OPEN) this.#socket.send(buffer);

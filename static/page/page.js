@@ -109,21 +109,21 @@ export async function ask(detail) {
 	const values = args(detail);
 	// raftarium.do does not pass through here, and so never starts slow motion.
 	if (board.view.source.kind === "live" && isCommand(detail.type)) send("control", args({ type: "control" }));
-	const { accepted, why, interrupted, denied } = await send(detail.type, values);
+	const { accepted, why, interrupted, denied, needsKey } = await send(detail.type, values);
 	const superseded = detail.type === "open" && values[3] !== requestedUri // the visitor has chosen another source
 		|| interrupted; // by another key
 	const told = superseded || detail.type === "open" && why === board.view.source.error; // by the banner
 	detail.settled?.(accepted || superseded || denied ? "" : why ?? "");
-	if (detail.type === "open" && denied) askForToken({ uri: detail.uri, why });
+	if (detail.type === "open" && denied) askForToken({ uri: detail.uri, why, needsKey });
 	else if (!accepted && why && !told && !detail.settled) toast.say(why);
 	return accepted;
 }
 
 /** askForToken opens the token prompt for a cluster that has denied access. */
-export async function askForToken({ uri, why }) {
+export async function askForToken({ uri, why, needsKey }) {
 	if (isLabRun(uri)) return; // the lab's card explains a denial
 	await summon("servers/token-card", find("page-header"), board)
-		.then(card => card.prompt(uri, why), error => toast.say(error.message));
+		.then(card => card.prompt(uri, why, needsKey), error => toast.say(error.message));
 }
 
 let picked = 0; // the node that was chosen last, until the stage has answered
@@ -211,10 +211,10 @@ function urgent(view) {
 	api.publish(view);
 	page.acts += view.acts.length;
 	if (view.source.uri) follow(view.source.uri);
-	const { denied, replacement } = view.source;
+	const { denied, needsKey, replacement } = view.source;
 	if (replacement > lastReplacement) forgetCluster();
 	lastReplacement = Math.max(lastReplacement, replacement);
-	if (denied && !wasDenied) askForToken({ uri: view.source.uri, why: view.source.error });
+	if (denied && !wasDenied) askForToken({ uri: view.source.uri, why: view.source.error, needsKey });
 	wasDenied = denied;
 	if (view.source.kind === "live") replayPanels ??= loadReplayPanels();
 	if (view.sequence && !hadSequence) loadSequence();

@@ -25,7 +25,7 @@ export class Stage {
 
 	feed(bytes, stream) { this.#call("feed", bytes, stream); }
 	history(fields, stream) { this.#call("history", fields, stream); }
-	connected(stream) { this.#call("connected", stream); }
+	connected(stream, key, relayed) { this.#call("connected", stream, key, relayed); }
 	disconnected(text, stream) { this.#call("disconnected", text, stream); }
 
 	/** resize says how large the picture is, and what stands over its edges, in device pixels. */

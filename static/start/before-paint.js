@@ -66,7 +66,7 @@
 	if (first && query.has("live") && !("site" in dataset)) dataset.live = "";
 	const bare = ["embed", "present", "print", "compare", "course", "lab", "build", "lessons"].find(name => query.has(name))
 		?? (query.get("museum") === "" ? "museum" // with a name it shows a bug
-			: query.has("script") && !query.has("explore") ? (!query.get("script") && /^#\w+=/.test(location.hash) ? "lesson" : "script")
+			: query.has("script") && !query.has("explore") ? (!query.get("script") && /^#(?!key=)\w+=/.test(location.hash) ? "lesson" : "script")
 			: query.has("calm") && (query.get("scenario") || query.get("museum")) ? "lesson"
 			: first ? "welcome" : "");
 	if (bare) dataset.bare = bare;

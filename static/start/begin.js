@@ -10,6 +10,8 @@ const layouts = { print: () => fetched("sharing/print-sheet"), compare: () => fe
 	museum: () => fetched("scenarios/museum-hall"), lessons: () => fetched("scenarios/lesson-hall", false) };
 const first = () => (alone ? layouts[alone]().then(m => m.lay()).then(() => api.standAlone())
 	: import("../app.js").catch(partFailed));
+// Pages without app.js must remove a key from their address too.
+const takeKey = () => import("../addresses/address-key.js").catch(partFailed);
 const header = () => import("../panels/layout/page-header.js").catch(partFailed);
 
 const { lang } = document.documentElement; // see before-paint.js
@@ -19,7 +21,7 @@ const translated = lang !== "en" && speak().catch(error => {
 	console.info("raftarium: reading the translations:", error);
 });
 
-shown.then(() => translated).then(() => Promise.all([header(), first()])).catch(error => {
+shown.then(() => translated).then(() => Promise.all([takeKey(), header(), first()])).catch(error => {
 	api.fail(error.message);
 	delete document.documentElement.dataset.opening; // the message needs the space
 	say("A part of this page could not be loaded. Check the connection and reload the page.");

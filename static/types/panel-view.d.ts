@@ -20,6 +20,7 @@ interface PanelView {
 		denied?: boolean;
 		interrupted?: boolean;
 		link?: string;
+		needsKey?: boolean;
 		ticket: number;
 		why?: string;
 	}>;
@@ -359,6 +360,7 @@ interface PanelView {
 		kind: string;
 		looked?: boolean;
 		machine: string;
+		needsKey?: boolean;
 		replacement?: number;
 		retrying: boolean;
 		rules: number;

@@ -114,6 +114,9 @@ func (s *Source) write(w *writer) {
 	if denial.Is(s.Error) {
 		w.boolAt("denied", true)
 	}
+	if denial.NeedsKey(s.Error) {
+		w.boolAt("needsKey", true)
+	}
 	if s.Replacement != 0 {
 		numberAt(w, "replacement", s.Replacement)
 	}

@@ -19,6 +19,9 @@ func writeAnswers(w *writer, as []Answer) {
 		if denial.Is(as[i].Why) {
 			w.boolAt("denied", true)
 		}
+		if denial.NeedsKey(as[i].Why) {
+			w.boolAt("needsKey", true)
+		}
 		if as[i].Link != "" {
 			w.textAt("link", as[i].Link)
 		}

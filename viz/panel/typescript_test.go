@@ -96,7 +96,7 @@ func fillSample(v reflect.Value, n int, random *rand.Rand) {
 	case reflect.Bool:
 		v.SetBool(true)
 	case reflect.String:
-		v.SetString(denial.NoToken) // this text also produces the "denied" fields
+		v.SetString(denial.NoKey) // this text also produces "denied" and "needsKey"
 	case reflect.Pointer:
 		v.Set(reflect.New(v.Type().Elem()))
 		fillSample(v.Elem(), n, random)

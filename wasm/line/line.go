@@ -28,6 +28,9 @@ type Line struct {
 	token  string
 	remote *wire.Remote
 
+	key        Key  // of the current connection
+	keyRefused bool // a key was refused since the last header
+
 	stops     []stop // the home address, and then those of the members
 	at        int    // the stop that is used or tried
 	where     string // see Where
@@ -73,7 +76,7 @@ func (l *Line) Greet() {
 		return
 	}
 	l.connected = !l.remote.Ready() // one that goes on is there again with its header
-	l.remote.Hello(l.token)
+	l.remote.Hello(l.credential())
 	l.remote.Open(l.uri())
 }
 
@@ -81,6 +84,10 @@ func (l *Line) Greet() {
 func (l *Line) Feed(frame []byte) {
 	l.feedBranches(frame)
 	if l.closed || l.lost != "" && !l.retrying {
+		return
+	}
+	if l.refusesKey(frame) {
+		l.dropKey()
 		return
 	}
 	if l.stranger(frame) {
@@ -102,7 +109,7 @@ func (l *Line) Feed(frame []byte) {
 		l.tries = 0
 	case t == wire.TypeEnd && denial.Is(l.remote.Ended()):
 		// The page asks for a token for this address.
-		l.connected, l.retrying, l.lost = false, false, l.remote.Ended()
+		l.connected, l.retrying, l.lost = false, false, l.denialReason()
 		l.where, l.lostAt = l.uri(), l.Edge()
 		l.hangUp(l.lost)
 	case t == wire.TypeEnd && l.roams():
@@ -150,6 +157,9 @@ func (l *Line) Header() trace.Header { return l.remote.Header() }
 // Next implements trace.Source. A line that goes on elsewhere has no error.
 func (l *Line) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
 	got, reached, err := l.remote.Next(until, dst)
+	if err != nil && l.lost == denial.BadKey {
+		return got, reached, errors.New(l.lost)
+	}
 	if err == nil || l.closed || !l.roams() || l.lost != "" && !l.retrying {
 		return got, reached, err
 	}

@@ -53,7 +53,7 @@ func (l *Line) roams() bool { return l.remote.Ready() && l.remote.Header().Clock
 // arrive takes note that a header has come.
 func (l *Line) arrive() {
 	l.connected, l.retrying, l.lost = true, false, ""
-	l.replaced = false
+	l.replaced, l.keyRefused = false, false
 	if !l.roams() {
 		return
 	}
@@ -87,7 +87,9 @@ func (l *Line) isGateway(header *trace.Header) bool {
 	groupOfRun := l.host() == l.pageHost && strings.Contains(l.uri(), groupsPath)
 	// The members of another product serve no stream that the page could read.
 	otherProduct := header.Engine != "" && header.Engine != "raftarium"
-	return header.Title == runTitle || noAddresses || groupOfRun || otherProduct
+	// Only a gateway prints keys.
+	hasKey := l.key.Text != ""
+	return header.Title == runTitle || noAddresses || groupOfRun || otherProduct || hasKey
 }
 
 // learnMembers replaces the members' addresses.

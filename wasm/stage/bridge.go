@@ -23,6 +23,7 @@ type bridge struct {
 	sendUp, openUp, closeUp, view, wake, label, measure, setCursor, hasDied js.Value
 
 	translateText, measureText js.Value // for the sequence diagram
+	keyRefused                 js.Value // see line.Key
 
 	out    js.Value // for frames up, as long as the longest so far
 	buffer js.Value // for views, the page's
@@ -40,8 +41,8 @@ func newBridge() *bridge {
 	return &bridge{sendUp: page.Get("send"), openUp: page.Get("open"), closeUp: page.Get("close"),
 		view: page.Get("view"), wake: page.Get("wake"), label: page.Get("label"),
 		measure: page.Get("measure"), translateText: page.Get("translate"),
-		measureText: page.Get("textWidth"),
-		setCursor:   page.Get("cursor"), hasDied: page.Get("died"), buffer: page.Get("buffer")}
+		measureText: page.Get("textWidth"), keyRefused: page.Get("keyRefused"),
+		setCursor: page.Get("cursor"), hasDied: page.Get("died"), buffer: page.Get("buffer")}
 }
 
 // announce gives the page its functions.

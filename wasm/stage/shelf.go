@@ -102,9 +102,11 @@ func (b *bridge) history(args []js.Value) any {
 	return nil
 }
 
-// connected is connected(stream): the carrier is there.
+// connected is connected(stream, key, relayed): the carrier is there. See line.Key.
 func (b *bridge) connected(args []js.Value) any {
 	if l := b.called(args, 0); l != nil {
+		l.SetKey(line.Key{Text: text(args, 1), Relayed: len(args) > 2 && args[2].Truthy(),
+			Refused: func() { b.keyRefused.Invoke(float64(l.Stream())) }})
 		l.Greet()
 	}
 	return nil

@@ -31,6 +31,7 @@ var ciBrowserTests = map[string]string{
 	"TestAChangeOfSourceClosesEveryTool":                       "explore",
 	"TestAClusterWithoutServersIsUnknownAndThatTimeIsAnOutage": "explore",
 	"TestAnOpenPageFollowsRestartsOfRun":                       "explore",
+	"TestAKeySurvivesAndStaysOutOfSight":                       "explore",
 	"TestScrollingMovesNoSlider":                               "explore",
 	"TestModesLeaveNothingBehind":                              "presentation",
 	"TestAGoalIsReachedByTheVisitorsOwnRoute":                  "course",

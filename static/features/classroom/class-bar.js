@@ -4,6 +4,7 @@ import { setParameter } from "../../addresses/history.js";
 import { copyToClipboard } from "../../text/clipboard.js";
 import { element, fill, html, setAttr, setText } from "../../text/html.js";
 import { define, Panel } from "../../panels/panel.js";
+import { keepEntered } from "../servers/entered-credential.js";
 import { Presenter } from "./class-presenter.js";
 import { Pupil } from "./class-pupil.js";
 
@@ -13,8 +14,13 @@ const named = () => WORDS[Math.floor(Math.random() * WORDS.length)] + "-"
 
 const HERE = "Only this machine can open it. To let others in, start Raftarium with: raftarium run --class";
 
-// The server that the page came from draws it.
-const codeOf = link => new URL("v1/qr?text=" + encodeURIComponent(link), document.baseURI).href;
+// The server that the page came from draws it. The link may have a key, so it must not be in the request's URL.
+async function codeOf(link) {
+	// With the page's own policy, no-referrer, a browser may send "null" as the Origin header.
+	const response = await fetch("v1/qr", { method: "POST", referrerPolicy: "same-origin",
+		body: new URLSearchParams({ text: link }) }).catch(() => null);
+	return response?.ok ? "data:image/svg+xml," + encodeURIComponent(await response.text()) : "";
+}
 
 class ClassBar extends Panel {
 	#pupil = null;
@@ -28,7 +34,7 @@ class ClassBar extends Panel {
 		setAttr(this, "aria-label", "The class");
 		fill(this, html`<p role="status"><b></b> <a target="_blank" rel="noopener"></a> <span></span></p>
 			<form hidden><input class="field" name="token" type="password" autocomplete="off"
-				aria-label="Token of this cluster" placeholder="token: it is in DIR/token">
+				aria-label="Link, key or token" placeholder="Link, key or token">
 				<button class="button">Present with it</button></form>
 			<button type="button" class="button copy">Copy the link</button>
 			<button type="button" class="button code" aria-haspopup="dialog">QR code</button>
@@ -43,8 +49,15 @@ class ClassBar extends Panel {
 		this.listen("click", ".code", () => this.#large());
 		this.find("form").addEventListener("submit", e => {
 			e.preventDefault();
-			this.#presenter.connect(this.find("input").value.trim());
+			const problem = keepEntered(location.href, this.find("input").value);
+			this.find("input").value = "";
+			if (problem) return this.intent("say", { text: problem });
+			this.#presenter.connect();
 			this.#show();
+		});
+		addEventListener("keychange", () => {
+			this.#pupil?.keyChanged();
+			if (this.#presenter?.asks) this.#presenter.connect();
 		});
 	}
 
@@ -108,11 +121,11 @@ class ClassBar extends Panel {
 		this.intent("refresh"); // where nothing moves there would be no view to tell of
 	}
 
-	#presents({ link, lonely, pupils, trouble, asks }) {
+	#presents({ link, lonely, pupils, trouble, asks, notice }) {
 		const on = pupils >= 0;
 		const count = pupils === 1 ? "1 page follows." : `${pupils} pages follow.`;
 		this.#say(on ? "The class follows at" : trouble ? "" : "The class is about to begin.",
-			trouble || (on ? count + (lonely ? " " + HERE : "") : ""));
+			trouble || (on ? [count, notice, lonely && HERE].filter(Boolean).join(" ") : ""));
 		this.find("a").hidden = this.find(".copy").hidden = !on;
 		setAttr(this.find("a"), "href", link);
 		setText(this.find("a"), link.replace(/^https?:\/\//, ""));
@@ -140,10 +153,12 @@ class ClassBar extends Panel {
 	}
 
 	// The address as large as the window, so that it can be read and scanned from the last row.
-	#large() {
-		const { link } = this.#presenter;
+	async #large() {
+		const { link } = this.#presenter, code = await codeOf(link);
+		if (!code) return this.intent("say", { text: "The QR code could not be loaded." });
+		if (document.querySelector(".class-code")) return; // the button was pressed twice
 		const dialog = element(html`<dialog class="class-code" aria-label="The address of the class">
-			<img alt="QR code of the address below" src="${codeOf(link)}">
+			<img alt="QR code of the address below" src="${code}">
 			<p translate="no">${link.replace(/^https?:\/\//, "")}</p>
 			<form method="dialog"><button class="button">Close</button></form></dialog>`);
 		dialog.addEventListener("close", () => dialog.remove());

@@ -6,7 +6,12 @@ import { refusal } from "../servers/refusal.js";
 
 const PAUSES = [1, 2, 3, 5]; // seconds between two tries
 const OPENING = 5000; // milliseconds that a try may take
-const FINAL = [1008, 4001]; // a page that may not present, or in whose place another one has come
+
+// The statuses with which the server disconnects a presenter for good.
+export const NOT_ALLOWED = 1008;
+export const WRONG_CREDENTIAL = 4002;
+const REPLACED = 4001;
+const FINAL = [NOT_ALLOWED, WRONG_CREDENTIAL, REPLACED];
 
 /** ClassLine brings frames both ways; who made it is told of all that happens to it. */
 export class ClassLine {

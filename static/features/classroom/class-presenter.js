@@ -2,11 +2,18 @@
 
 import { upper } from "../../text/format.js";
 import { absoluteLink } from "../../addresses/markdown.js";
-import { keepToken, linkedTour, sharedQuery, tokenFor } from "../../addresses/uri.js";
-import { ClassLine } from "./class-line.js";
+import { credentialFor, dropKey } from "../../addresses/keys.js";
+import { linkedTour, sharedQuery, tokenFor } from "../../addresses/uri.js";
+import { ClassLine, NOT_ALLOWED, WRONG_CREDENTIAL } from "./class-line.js";
 
 const OFTEN = 200; // milliseconds between two tellings while it plays
 const QUICK = 60;  // and while somebody goes through time by hand: the server takes no more
+
+// Why a class cannot follow a run. The server forwards only these texts (server/supervisor/classprivacy.go).
+const COPY = "it is a copy of a real cluster, and only the presenter has its data";
+const RECORDING = "it is a recording, and only the presenter has its file";
+const ELSEWHERE = "it is a cluster elsewhere";
+const NO_LINK = "it cannot be shared as a link";
 
 const isHere = ({ hostname }) => /^(localhost|127\.\d+\.\d+\.\d+|\[::1\])$/.test(hostname);
 
@@ -25,8 +32,10 @@ export class Presenter {
 	pupils = -1;   // that follow; -1 before the class has begun
 	trouble = "";  // what is in the way, a sentence
 	asks = false;  // a token is needed
+	notice = "";   // why some or all pupils do not see the run, a sentence
 	#line = null;
 	#host = "";
+	#viewerKey = "";
 	#changed;
 	#view = null;
 	#page = null;
@@ -43,23 +52,33 @@ export class Presenter {
 		this.connect();
 	}
 
-	/** connect begins the class, with a token that is kept for this address. */
-	connect(token) {
-		if (token) keepToken(location.href, token);
+	/** connect begins the class, with the token or key that is stored for this address. */
+	connect() {
+		let credential = "";
 		this.#line?.close();
 		Object.assign(this, { trouble: "", asks: false });
 		this.#line = new ClassLine(this.name + "?present", {
-			opened: () => this.#line.say({ token: tokenFor(location.href) }),
-			heard: ({ pupils, host }) => {
+			opened: () => {
+				credential = credentialFor(location.href);
+				this.#line.say({ token: credential });
+			},
+			heard: ({ pupils, host, key }) => {
 				if (this.pupils < 0) this.#told = this.#telling = "";
 				Object.assign(this, { pupils, trouble: "" });
 				this.#host = host ?? "";
+				this.#viewerKey = key ?? "";
 				this.#changed();
 			},
 			lost: (why, seconds) => this.#stop(`Nobody can follow now: ${why}. `
 				+ `The next try is in ${seconds} s.`),
 			refused: (why, code) => {
-				this.asks = code === 1008;
+				const isRefusedKey = code === WRONG_CREDENTIAL && credential !== tokenFor(location.href);
+				if (isRefusedKey) {
+					dropKey(location.href, credential);
+					this.pupils = -1;
+					return this.connect();
+				}
+				this.asks = code === NOT_ALLOWED || code === WRONG_CREDENTIAL;
 				this.#stop(upper(why) + ".");
 			},
 		});
@@ -74,6 +93,7 @@ export class Presenter {
 	get link() {
 		const url = new URL(absoluteLink("?follow=" + this.name));
 		if (this.#host) url.host = this.#host;
+		if (this.#viewerKey) url.hash = "key=" + this.#viewerKey;
 		return url.href;
 	}
 
@@ -102,15 +122,27 @@ export class Presenter {
 		if (this.#telling !== run) return; // it has changed again
 		this.#told = run;
 		this.#line.say({ run: told, moment: this.#moment() });
+
+		const notice = this.#noticeFor(told);
+		if (notice === this.notice) return;
+		this.notice = notice;
+		this.#changed();
+	}
+
+	#noticeFor({ live, why }) {
+		if (why) return `The class cannot follow this: ${why}.`;
+		return live && this.#viewerKey ? "Only pages that have opened the link with its key see the live cluster." : "";
 	}
 
 	// What leads others there: {uri, tour, left}, {live} for the cluster of this very server, or why
 	// nothing does.
 	async #run() {
 		const { kind, uri } = this.#view.source;
-		if (kind === "live") return isOwn(uri) ? { live: true } : { why: "it is a cluster elsewhere" };
-		const { accepted, why, link } = await raftarium.do({ type: "share", whole: true });
-		if (!accepted) return { why };
+		if (kind === "live") return isOwn(uri) ? { live: true } : { why: ELSEWHERE };
+		if (uri.startsWith("rec:")) return { why: RECORDING };
+		if (uri.includes("store=moment")) return { why: COPY };
+		const { accepted, link } = await raftarium.do({ type: "share", whole: true });
+		if (!accepted || !link.startsWith("sim:")) return { why: NO_LINK };
 		const { tour } = this.#page.mode;
 		if (tour?.uri !== uri) return { uri: link };
 		const left = linkedTour(sharedQuery(link, tour, this.#view))?.left;

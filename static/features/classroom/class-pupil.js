@@ -19,6 +19,9 @@ const LEAST = 1 / 1000, MOST = 10; // the range of the speed
 const LOOKS = ["select", "selectEvent", "inspect", "tool", "filter", "focus", "log", "escape", "card", "share",
 	"layout", "cover", "spotlight", "captions", "slowMotion"];
 
+const ASK_FOR_KEY = "The class is watching the live cluster. To see it, ask the presenter for the QR code, or for the "
+	+ "link that ends with “#key=watch…”.";
+
 /** Pupil keeps this page at what a presenter shows. */
 export class Pupil {
 	name;
@@ -78,10 +81,13 @@ export class Pupil {
 	/** back follows again. */
 	back() {
 		this.alone = false;
-		if (this.#mark !== this.#place()) this.#shown = null;
+		if (this.#why || this.#mark !== this.#place()) this.#shown = null;
 		this.#changed();
 		this.#keep();
 	}
+
+	/** keyChanged opens the class's run again if that has failed. */
+	keyChanged() { if (this.#why) this.#shown = null; }
 
 	#leave = () => {
 		if (this.alone || !this.#shown) return;
@@ -124,7 +130,7 @@ export class Pupil {
 		this.#busy = true;
 		try {
 			if (this.#shown !== this.#run) await this.#open(this.#run);
-			else if (!this.#run.why) await this.#near(this.#view.time);
+			else if (!this.#why) await this.#near(this.#view.time);
 		} finally {
 			this.#busy = false;
 		}
@@ -141,8 +147,9 @@ export class Pupil {
 		if (tour) showCaptions({ ...tour, uri, left: run.left, played: this.#moment.played });
 		else modes.explore();
 		this.#opening = true;
-		const { accepted, why } = await raftarium.do({ type: "open", uri });
+		const { accepted, why, needsKey } = await raftarium.do({ type: "open", uri });
 		this.#why = accepted ? "" : why;
+		if (needsKey) this.#why = ASK_FOR_KEY;
 		[this.#opening, this.#mark, this.#aim] = [false, "", -1];
 		const query = new URLSearchParams(location.search);
 		for (const key of [...query.keys()]) {

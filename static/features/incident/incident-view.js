@@ -1,5 +1,6 @@
 // The incident view for operators: the current outage, recent events, and each server's metrics.
 
+import { credentialFor } from "../../addresses/keys.js";
 import { openLayer } from "../../commands/escape.js";
 import { second, section, standing, zone } from "../../text/format.js";
 import { element, fill, html, icon, pool, setAttr, setIcon, setText } from "../../text/html.js";
@@ -68,7 +69,7 @@ class IncidentView extends Panel {
 		const events = (view.events.episodes ?? []).filter(row => row.episode);
 		setText(this.#element(".zone"), zone.utc ? "UTC" : "local time");
 		const link = this.#element(".metrics");
-		link.hidden = looked;
+		link.hidden = looked || credentialFor(uri) !== ""; // a link cannot present a credential
 		setAttr(link, "href", uri.split("#")[0].replace(/^ws/, "http").replace(/\/?$/, "/metrics"));
 		this.#showStatus(incident(view), epoch);
 		this.#events(this.#element(".past ol"), events, epoch);

@@ -1,7 +1,7 @@
 // The websocket connection to the `raftarium lab` process that serves this page
 // (server/internal/lab/pageserver).
 
-import { dropToken, labToken } from "./lab-token.js";
+import { dropKey, keyFor } from "../../addresses/keys.js";
 
 /**
  * @typedef {object} Step one step in the explanation of a violation (internal/lab/verdict)
@@ -53,13 +53,12 @@ const socketUrl = path => new URL(path, location.href).href.replace(/^http/, "ws
 
 /**
  * runUri returns the URI of a run's event stream. With a verdict, the run opens paused at the
- * violation. The stage moves the token from the fragment to the stream's first frame.
- * @param {Show} show @param {string} token
- * @param {string} [viewer] the ID under which the page asks for the run's lines
+ * violation.
+ * @param {Show} show @param {string} [viewer] the ID under which the page asks for the run's lines
  */
-export function runUri({ run, verdict }, token, viewer = "") {
+export function runUri({ run, verdict }, viewer = "") {
 	const at = verdict ? `&at=${verdict.atMicros}` : "";
-	return socketUrl(`v1/lab/runs/${run}?viewer=${viewer}${at}`) + (token && `#token=${token}`);
+	return socketUrl(`v1/lab/runs/${run}?viewer=${viewer}${at}`);
 }
 
 /**
@@ -85,7 +84,7 @@ export class LabLink {
 		if (this.#socket) this.#socket.onclose = null;
 		this.#socket?.close();
 		// A websocket cannot have an Authorization header, so the token is sent as a subprotocol.
-		this.token = labToken();
+		this.token = keyFor(location.href);
 		const socket = new WebSocket(socketUrl("v1/lab"), ["raftarium-lab", this.token].filter(Boolean));
 		this.#socket = socket;
 		socket.onmessage = ({ data }) => {
@@ -95,7 +94,7 @@ export class LabLink {
 		socket.onclose = ({ code }) => {
 			// The token is from an earlier start of the lab. A local visitor is admitted without one.
 			if (code === REFUSED && this.token) {
-				dropToken();
+				dropKey(location.href, this.token);
 				this.connect(receive, closed);
 				return;
 			}

@@ -1,6 +1,6 @@
 // Fetches the source files and the executed lines of a run from `raftarium lab`, for the source view.
 
-import { labToken } from "./lab-token.js";
+import { keyFor } from "../../addresses/keys.js";
 
 /** @typedef {import("../source/follower.js").Program} Program */
 
@@ -35,7 +35,7 @@ export class LabProgram {
 	async #post(path, query) {
 		// With the page's own policy, no-referrer, a browser may send "null" as the Origin header.
 		const response = await fetch(`v1/lab/runs/${this.#run}/${path}`, { method: "POST", referrerPolicy: "same-origin",
-			headers: { Authorization: `Bearer ${labToken()}` },
+			headers: { Authorization: `Bearer ${keyFor(location.href)}` },
 			body: JSON.stringify(query), signal: this.#requests.signal }).catch(() => null);
 		if (!response?.ok) throw new Error(UNREACHABLE);
 		return response.json();

@@ -7,7 +7,6 @@ import { fetched, summon } from "../../start/on-demand.js";
 import { LabLink, runUri } from "./lab-link.js";
 import { LabProgram } from "./lab-program.js";
 import { LabSource } from "./lab-source.js";
-import { takeToken } from "./lab-token.js";
 import { RunPresenter } from "./run-presenter.js";
 
 /** @typedef {import("./lab-link.js").Show} Show */
@@ -46,7 +45,7 @@ export class Lab extends RunPresenter {
 		this.#program = program;
 		if (run) this.source?.openIfItFits(!noSource);
 		if (page.mode !== this) setQuery("?lab");
-		return this.presentRun({ uri: run && runUri(this.show, this.#token, program?.viewer), verdict, program,
+		return this.presentRun({ uri: run && runUri(this.show, program?.viewer), verdict, program,
 			noSource: noSource && NO_SOURCE[noSource] });
 	}
 
@@ -59,7 +58,6 @@ export class Lab extends RunPresenter {
 
 /** start shows the card, and connects to the lab. */
 export async function start() {
-	takeToken();
 	const lab = new Lab("lab", "lab");
 	modes.start(lab);
 	await Promise.all(["lab/verdict-card", "lab/lab-card", "lab/story-diagram", "source/source-view"]
@@ -72,6 +70,6 @@ export async function start() {
 	find("#context").prepend(await summon("lab/lab-bar", document.body, board));
 	const connect = () => lab.link.connect(show => lab.receive(show), () => board.refresh());
 	// Pasting the address of a restarted lab into this tab changes only the fragment.
-	addEventListener("hashchange", () => takeToken() && connect());
+	addEventListener("keychange", connect);
 	connect();
 }

@@ -1,14 +1,17 @@
-// Prompts for a token when a live cluster denies access, or grants only read access that a token can
-// extend. Otherwise it explains what would allow commands.
+// Prompts for a link, a key or a token when a live cluster denies access, or grants only read access
+// that one of them can extend. Otherwise it explains what would allow commands.
 
 import { Card } from "../../panels/card.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { upper } from "../../text/format.js";
 import { define } from "../../panels/panel.js";
-import { keepToken, liveUri, tokenFor } from "../../addresses/uri.js";
+import { liveUri, tokenFor } from "../../addresses/uri.js";
+import { keepEntered } from "./entered-credential.js";
 
-// What is pasted may have invisible characters around it.
-const plain = text => text.replace(/^[\s\p{Cf}]+|[\s\p{Cf}]+$/gu, "");
+const ANY_CREDENTIAL = "Link, key or token";
+const WHICH_LINK = "Ask the person who started Raftarium for the link for viewers, which ends with “#key=watch…”. "
+	+ "If you started it, use the first URL that it printed.";
+const WHERE_KEPT = "A key stays in this browser, and a token in this tab. raftarium run writes the token to DIR/token.";
 
 class TokenCard extends Card {
 	#address = "";
@@ -25,8 +28,9 @@ class TokenCard extends Card {
 					<button type="button" class="close" aria-label="Close">${icon("close")}</button>
 				</header>
 				<p class="why"></p>
-				<label>Token of this cluster
+				<label><span></span>
 					<input class="field" name="token" type="password" autocomplete="off"></label>
+				<p class="problem" role="alert" hidden></p>
 				<p class="hint"></p>
 				<button class="button">Reconnect with it</button>
 			</form>`);
@@ -34,27 +38,32 @@ class TokenCard extends Card {
 		this.closeBeside("source-note .watching");
 	}
 
+	/** address is the URI of the cluster that the card is about. */
+	get address() { return this.#address; }
+
 	toggle() {
 		if (this.open) return this.close();
 		this.#denied = false;
 		const { uri, why, unowned } = this.#source;
 		this.#show(uri, "You are watching only", why || "This cluster can only be watched.",
-			unowned ? "" : "It stays in this tab. raftarium run writes it to DIR/token.");
+			unowned ? "" : WHERE_KEPT);
 	}
 
-	/** prompt asks for the token of a cluster that has denied access. */
-	prompt(uri, why) {
+	/** prompt asks for the credential of a cluster that has denied access. */
+	prompt(uri, why, needsKey) {
 		this.#denied = true;
-		this.#show(uri, "Enter a token", why, "It stays in this tab. The read-only token is enough.");
+		if (needsKey) this.#show(uri, "Enter a link", why, WHICH_LINK);
+		else this.#show(uri, "Enter a token", why, "It stays in this tab. The read-only token is enough.", "Token of this cluster");
 	}
 
 	// An empty hint means that no token would help. The card then hides the token field and shows only the reason.
-	#show(uri, title, why, hint) {
+	#show(uri, title, why, hint, label = ANY_CREDENTIAL) {
 		this.#address = uri.split("#")[0];
 		setText(this.find("h2"), title);
 		setText(this.find(".why"), upper(why));
 		setText(this.find(".hint"), hint);
-		this.showOnly({ label: hint, ".hint": hint, "form > .button": hint });
+		setText(this.find("label span"), label);
+		this.showOnly({ ".problem": false, label: hint, ".hint": hint, "form > .button": hint });
 		if (this.open) return;
 		const field = this.find("[name=token]");
 		field.value = this.#denied || !hint ? "" : tokenFor(this.#address);
@@ -70,7 +79,12 @@ class TokenCard extends Card {
 
 	#keep(e) {
 		e.preventDefault();
-		keepToken(this.#address, plain(this.find("[name=token]").value));
+		const field = this.find("[name=token]"), problem = keepEntered(this.#address, field.value);
+		field.value = "";
+		setText(this.find(".problem"), problem);
+		this.showOnly({ ".problem": problem });
+		if (problem) return;
+
 		this.close();
 		this.intent("open", { uri: liveUri(this.#address) });
 	}

@@ -1,5 +1,6 @@
 // Suggests a terminal command for a live cluster.
 
+import { credentialFor } from "../../addresses/keys.js";
 import { groupOf, placeOf } from "../../addresses/uri.js";
 
 /**
@@ -11,6 +12,7 @@ import { groupOf, placeOf } from "../../addresses/uri.js";
 export function terminalCommand({ source: { kind, engine, uri, machine, caps, error } }) {
 	const place = placeOf(uri), local = /^(localhost|127\.0\.0\.1|\[::1\]):\d+$/.test(place);
 	if (kind !== "live" || engine !== "raftarium" || error || !local || !uri.startsWith("ws:")) return "";
+	if (credentialFor(uri)) return "";
 	// The page's own server may be `raftarium attach`, which serves only events.
 	if (place === globalThis.location?.host && !caps.includes("kill")) return "";
 	const group = groupOf(uri), path = group === "first" ? "v1" : `v1/groups/${group}`;

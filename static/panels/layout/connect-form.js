@@ -1,6 +1,8 @@
 // The form in the Cluster menu that attaches the page to another cluster. If that fails, the menu stays
 // open and shows why, together with a command that can show the cluster instead.
 
+import { clusterOf, isKey, splitKey } from "../../addresses/key-links.js";
+import { keepKey } from "../../addresses/keys.js";
 import { inGroup, liveUri } from "../../addresses/uri.js";
 import { splitCommand } from "../../text/advice.js";
 import { copyToClipboard } from "../../text/clipboard.js";
@@ -26,8 +28,11 @@ class ConnectForm extends Panel {
 		});
 	}
 
-	/** address is the text in the field. */
-	get address() { return this.find("[name=address]").value; }
+	/** address is the text in the field. A key is first moved from there to the browser's storage. */
+	get address() {
+		this.#takeKey();
+		return this.find("[name=address]").value;
+	}
 
 	/** showSource puts the address of a live cluster into the field. @param {string} uri */
 	showSource(uri) {
@@ -44,7 +49,10 @@ class ConnectForm extends Panel {
 	/** @param {Event} e */
 	#connect(e) {
 		e.preventDefault();
-		const field = this.find("[name=address]"), uri = liveUri(field.value.trim() || field.placeholder);
+		const field = this.find("[name=address]");
+		if (!this.#takeKey()) return;
+
+		const uri = liveUri(field.value.trim() || field.placeholder);
 		setAttr(field, "aria-invalid", String(!URL.canParse(uri)));
 		if (!URL.canParse(uri)) return this.#show("Enter the host and the port of a server, such as localhost:7001.");
 		this.#show("Connecting");
@@ -53,6 +61,22 @@ class ConnectForm extends Panel {
 			else if (this.closest(":popover-open")) closeMenu();
 			this.#show(failure);
 		} });
+	}
+
+	/**
+	 * takeKey stores the key of a pasted link, and leaves only the cluster's address in the field. It returns
+	 * false for a key without an address, which must not be looked up as a host name.
+	 */
+	#takeKey() {
+		const field = this.find("[name=address]"), text = field.value.trim();
+		const { key, rest } = splitKey(isKey(text) ? "#key=" + text : text);
+		if (!key) return true;
+
+		const cluster = clusterOf(rest);
+		field.value = cluster;
+		if (cluster) keepKey(cluster, key);
+		else this.#show("Enter the whole link. A key alone does not say where the cluster is.");
+		return cluster !== "";
 	}
 
 	/** @param {string} message may end with a command; see text/advice.js */

@@ -9,7 +9,7 @@ import { brokenPromise, mainViolation, strayed } from "../help/tour-progress.js"
 class AlertBanner extends Panel {
 	#at = 0;
 	#uri = "";
-	#denial = null; // {uri, why} while the cluster denies access
+	#denial = null; // {uri, why, needsKey} while the cluster denies access
 	#replacement = 0; // of the latest view
 	#acknowledged = 0; // the replacement for which the visitor has pressed OK
 
@@ -27,8 +27,8 @@ class AlertBanner extends Panel {
 	}
 
 	render(view, page) {
-		const { uri, error, denied } = view.source;
-		this.#denial = denied ? { uri, why: error } : null;
+		const { uri, error, denied, needsKey } = view.source;
+		this.#denial = denied ? { uri, why: error, needsKey } : null;
 		const lost = page.recordings[view.source.uri]?.lost;
 		this.#replacement = view.source.replacement;
 		const kind = this.#kind(view, page);
@@ -119,7 +119,8 @@ class AlertBanner extends Panel {
 		const stale = retrying && page.mode.frame !== "welcome" ? " Go back in the timeline to see the last known state." : "";
 		setText(this.find("span"), " " + upper(error.replace(/^sim: /, "")) + stale);
 		this.find("button").hidden = retrying || isBuildRun(page.uri);
-		setText(this.find("button"), this.#denial ? "Enter a token" : strayed ? "Continue anyway"
+		const enter = this.#denial?.needsKey ? "Enter a link" : "Enter a token";
+		setText(this.find("button"), this.#denial ? enter : strayed ? "Continue anyway"
 			: sim ? (never ? "Open a plain cluster" : "Start it again") : "Reconnect");
 	}
 }

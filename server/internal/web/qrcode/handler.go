@@ -6,9 +6,19 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// ServeSVG responds with the QR code of the query parameter "text", as an SVG image.
+// maxFormBytes leaves room for a text of MaxText bytes that are all percent-encoded.
+const maxFormBytes = 4 * MaxText
+
+// ServeSVG responds with the QR code of the parameter "text", as an SVG image. A text that contains
+// a key belongs in the form of a POST, because proxies log the query.
 func ServeSVG(w http.ResponseWriter, r *http.Request) {
-	svg, err := SVG(r.URL.Query().Get("text"))
+	r.Body = http.MaxBytesReader(w, r.Body, maxFormBytes)
+	if err := r.ParseForm(); err != nil {
+		respond.WriteProblem(w, respond.BadRequest("reading the text: "+err.Error()))
+		return
+	}
+
+	svg, err := SVG(r.Form.Get("text"))
 	if err != nil {
 		respond.WriteProblem(w, respond.BadRequest(err.Error()))
 		return
