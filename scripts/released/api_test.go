@@ -21,7 +21,7 @@ const (
 // not covered by the compatibility promise.
 var unpromised = regexp.MustCompile(`^- (\./|package .*/raftarium/)(viz|wasm|scripts)\b`)
 
-// deliberateChanges lists the exported names that were removed or changed on purpose, each with its
+// deliberateChanges lists the exported names that were removed, changed or added on purpose, each with its
 // reason. Only names that the latest release's manual does not show belong here. A key is the start
 // of apidiff's finding, after "./".
 var deliberateChanges = map[string]string{
@@ -29,6 +29,16 @@ var deliberateChanges = map[string]string{
 	"server.(*Server).NeedsSecret: removed":  "the secret is never sent",
 	"server/hub.Config.NeedsSecret: removed": "the secret is never sent",
 	"server.Config.Forgetful: removed":       "a memory store must be safe without a setting",
+
+	"server.Config.RequireToken: removed": "a server requires its token by default",
+	"server/attach.FromOwnPage: removed":  "package authz decides all access",
+	"server/attach.NewAsked: changed":     "package authz decides all access",
+
+	"server/supervisor.(*Supervisor).URL: removed":     "Links replaces it, because a URL can need a key",
+	"server/supervisor.(*Supervisor).Scheme: removed":  "Links replaces it",
+	"server/supervisor.(*Supervisor).Outside: removed": "Links replaces it",
+	"server/supervisor.(*Supervisor).Links: added":     "run prints these URLs",
+	"server/attach.(*Page).Links: added":               "attach and tap print these URLs",
 }
 
 // isDeliberate reports whether deliberateChanges has a line of apidiff's output.
@@ -119,7 +129,7 @@ func checkAdditions(t *testing.T, changes string) {
 	supported := supportedPackages(t)
 	for line := range strings.Lines(changes) {
 		m := addition.FindStringSubmatch(line)
-		if m == nil || unpromised.MatchString(line) {
+		if m == nil || unpromised.MatchString(line) || isDeliberate(line) {
 			continue
 		}
 		pkg, name := m[1]+m[2], m[1]+m[2]+m[3]
