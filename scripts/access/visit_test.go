@@ -236,7 +236,8 @@ func present(t *testing.T, v *visit, _ route) bool {
 		_ = s.Write(s.ctx, websocket.MessageText, fmt.Appendf(nil, `{"token":%q}`, v.credential.value))
 		_, _, err := s.Read(s.ctx)
 		v.outcome = fmt.Sprint(err)
-		if err != nil && websocket.CloseStatus(err) != websocket.StatusPolicyViolation {
+		const wrongCredential = 4002
+		if status := websocket.CloseStatus(err); err != nil && status != websocket.StatusPolicyViolation && status != wrongCredential {
 			t.Errorf("presenting, %s: %v", v.path.name, err)
 		}
 		_ = s.Close(websocket.StatusNormalClosure, "") // ends the class
