@@ -66,9 +66,9 @@ type Config struct {
 	// run the built-in Machine, never a registered one.
 	Groups []string
 
-	// Token is what clients must send with every request, except for health checks. Only a server
-	// on loopback may have none. It then serves all users of its machine, and administration needs
-	// the members' secret.
+	// Token is what clients must send with every request, except for health checks. It can be empty
+	// only if the server listens on loopback. All local users then have access, and administration
+	// needs the cluster secret.
 	Token string
 	// TokenOptional lets the users of this machine read, write and take backups without the token.
 	// It has no effect unless the server listens on loopback.

@@ -11,12 +11,12 @@ import "strings"
 const (
 	// NoToken is sent to a viewer that presented no token.
 	NoToken = "a token is needed to watch this cluster"
-	// NoKey replaces NoToken if the program has printed URLs with keys.
+	// NoKey is sent instead of NoToken if the program's printed URLs contain access keys.
 	NoKey = "a link with a key is needed to watch this cluster"
 	// BadToken is sent to a viewer whose token is not accepted, also in the middle of a stream.
 	BadToken = "the token is wrong or has been revoked"
-	// BadKey is never sent. The web UI shows it if it has dropped a refused key, and is then denied
-	// access without that key too.
+	// BadKey is not sent by servers. The web UI shows it if an access key is refused, and the retry
+	// without that key is refused too.
 	BadKey = "the key in the link is wrong or no longer valid"
 )
 

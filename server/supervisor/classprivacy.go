@@ -54,8 +54,8 @@ func publicRun(text json.RawMessage) json.RawMessage {
 	return public
 }
 
-// isCopy reports whether a simulation starts from the state of a real cluster. Its link has the
-// presenter's commands with that cluster's keys, and hashes of the state.
+// isCopy reports whether a simulation starts from the state of a real cluster. Its link contains
+// the presenter's commands, which include keys from that cluster's data, and hashes of the state.
 func isCopy(uri string) bool {
 	query, err := url.ParseQuery(strings.TrimPrefix(strings.TrimPrefix(uri, "sim:"), "?"))
 	return err != nil || slices.Contains(query["store"], "moment")

@@ -129,7 +129,8 @@ func (f *front) rewrite(r *httputil.ProxyRequest) {
 	r.Out.Header.Del("X-Real-Ip")          // as ReverseProxy does with others of this kind
 	r.Out.Header.Del(wire.HeaderForwarded) // for members among themselves
 	if !authz.Local(r.In) {
-		// The node authorizes the viewers of its group, and must not mistake this one for local.
+		// The node authorizes the viewers of an additional group itself. It must not treat a
+		// forwarded viewer as a local client.
 		r.SetXForwarded()
 	}
 }

@@ -57,14 +57,14 @@ func (o *attachOptions) runRelay(out io.Writer, target attach.Config) (err error
 
 // relayAccess returns the line that explains who can use the relay's URL, and for what.
 func (o *attachOptions) relayAccess(r *relay.Relay) string {
-	const readOnly = "; it is read-only, and --allow-control lets it act"
+	const readOnly = "; it is read-only unless you add --allow-control"
 	switch {
 	case o.allowControl:
 		return "anyone on this machine who has the full URL can act on the cluster"
 	case r.NeedsKey():
-		return "the full URL shows all keys and values to anyone on this machine" + readOnly
+		return "any local user who has the full URL can read all data" + readOnly
 	}
-	return "this URL shows all keys and values to every user of this machine" + readOnly
+	return "every local user can read all data at this URL" + readOnly
 }
 
 // offeredKey is the annotation of --endpoints in which offerEndpoints stores a source and a value.

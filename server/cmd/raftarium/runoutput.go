@@ -16,7 +16,7 @@ import (
 func printRunAccess(out io.Writer, links pagelinks.Links, tokenFile string) {
 	if links.OwnerKey == "" {
 		fmt.Fprintf(out, "  only this machine can open it; to let others in, use --listen :8080\n"+
-			"  every user of this machine can read and write its keys, and act on it\n"+
+			"  every user of this machine can read and write its data, and control it\n"+
 			"  administrative commands need the token in %s\n", tokenFile)
 		return
 	}
@@ -24,7 +24,7 @@ func printRunAccess(out io.Writer, links pagelinks.Links, tokenFile string) {
 	fmt.Fprintf(out, "  commands and the API need the token in %s\n", tokenFile)
 	if len(links.Outside) > 0 && links.Scheme == "http://" {
 		fmt.Fprintln(out, "  connections are not encrypted, so others in the network could read "+
-			"keys and tokens; see --tls-cert")
+			"access keys, the token and the data; see --tls-cert")
 	}
 }
 
@@ -42,7 +42,7 @@ func printKeys(out io.Writer, links pagelinks.Links, query string) {
 	fmt.Fprintf(out, "  to let others watch: %s\n", links.Viewer(query))
 	switch others := links.Outside; len(others) {
 	case 0:
-		fmt.Fprintln(out, "  behind a proxy, use its address in these URLs, and keep the rest")
+		fmt.Fprintln(out, "  behind a proxy, use its public address in these URLs, and keep #key=")
 	case 1:
 		fmt.Fprintln(out, "  for other host names, use --allow-host")
 	default:

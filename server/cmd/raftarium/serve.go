@@ -129,7 +129,7 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	retainFlags(cmd, &o.retainBytes, &o.retainAge)
 	f.StringVar(&o.secretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&o.tokenFile, "token-file", "", "`file` with the token that clients and "+
-		"administrators must send; only a server on loopback may have none")
+		"administrators must send; optional only on loopback")
 	f.BoolVar(&o.requireToken, "require-token", true, "require the token from all clients; with "+
 		"--require-token=false, a server on loopback serves the users of its machine without it")
 	rotationFlags(cmd, &o.readToken, &o.grace)

@@ -1,9 +1,11 @@
 package authz
 
-// A key is the credential in a URL that run, attach or tap prints, after "#key=". It consists of
-// its role and an HMAC of that role under the program's token. A key therefore needs no storage,
-// every server with the token can verify it, and it is revoked with the token. It does not reveal
-// the token or the other key.
+// An access key is the credential in a URL that run, attach or tap prints, after "#key=". In this
+// package, "key" has only that meaning, except in "keys and values".
+//
+// A key consists of its role and an HMAC of that role under the program's token. It therefore needs
+// no storage, every server with the token can verify it, and it is revoked with the token. It does
+// not reveal the token or the other key.
 
 import (
 	"crypto/hmac"

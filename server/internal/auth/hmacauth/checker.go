@@ -91,7 +91,7 @@ func (c *Checker) Track(r *http.Request, closeConnection func()) (done func()) {
 func (c *Checker) CloseRevoked(valid func() []string) { c.open.closeRevoked(valid) }
 
 // Reauthenticate processes a request to ReauthenticatePath: the secret that signed r now also
-// authorizes the tracked requests that r names. It returns false if r is not signed.
+// authorizes the tracked requests whose IDs r lists. It returns false if r is not signed.
 func (c *Checker) Reauthenticate(r *http.Request) bool {
 	if !c.Accepted(r) {
 		return false

@@ -30,8 +30,8 @@ type savedPeer struct {
 	Address string `json:"address"`
 	Peers   string `json:"peers,omitempty"`
 	Level   uint32 `json:"level,omitempty"`
-	// Proof is always saved as true. After a downgrade, release 0.12 would send the cluster secret
-	// in plain text to a peer whose entry lacks it.
+	// Proof means that the peer supports HMAC authentication. It is always saved as true, because
+	// after a downgrade, release 0.12 would otherwise send the cluster secret in plain text.
 	Proof bool `json:"proof,omitempty"`
 }
 

@@ -63,7 +63,8 @@ func Wrap(t *http.Transport, path func(*url.URL) string) *Transport {
 // receives the values of the request's context, but not the request.
 type plainURLKey struct{}
 
-// markPlain returns r with its URL in its context, unless r uses TLS.
+// markPlain marks a request without TLS for the dial function, by storing its URL in its context.
+// It returns a request with TLS unchanged.
 func markPlain(r *http.Request) *http.Request {
 	if r.URL.Scheme == "https" {
 		return r
