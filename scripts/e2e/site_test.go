@@ -194,7 +194,14 @@ func TestTheSiteWorksBelowAnyFolderAndWithoutANetwork(t *testing.T) {
 
 // TestALiveClusterTakesThePlaceOfASite visits a site, ends its host, and starts a cluster at the same
 // address: the site that the browser keeps must not stand before it.
-func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
+func TestALiveClusterTakesThePlaceOfASite(t *testing.T) { replaceSite(t) }
+
+// The site that the browser keeps is the first to see the key in the address.
+func TestAKeySurvivesTheRemovalOfASite(t *testing.T) {
+	replaceSite(t, "--allow-host", foreignHostName)
+}
+
+func replaceSite(t *testing.T, flags ...string) {
 	h := &host{t: t, addr: "127.0.0.1:0", below: "/"}
 	h.start(sharedSite(t))
 	b := open(t, h.url("?nodes=3"), 1280, 800)
@@ -205,7 +212,8 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 	})
 	b.run(chromedp.Navigate("about:blank")) // it keeps a connection, and the port is needed
 	h.stop()
-	a, err := begin(program, filepath.Join(t.TempDir(), "data"), "--nodes", "1", "--listen", h.addr)
+	a, err := begin(program, filepath.Join(t.TempDir(), "data"),
+		append(flags, "--nodes", "1", "--listen", h.addr)...)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,7 +224,7 @@ func TestALiveClusterTakesThePlaceOfASite(t *testing.T) {
 	}()
 	// Do not wait until the page has loaded: it reloads itself when the site's service worker is
 	// removed, and then the first load may never finish.
-	b.navigateBy(fmt.Sprintf(`void (location.href = %q)`, a.url+"/?nodes=3"))
+	b.navigateBy(fmt.Sprintf(`void (location.href = %q)`, a.url+"/?nodes=3"+a.ownerKey))
 	b.eventually("the page of the cluster is shown, and nothing is kept of the site", func() bool {
 		own, err := tried[bool](b, `document.documentElement.dataset.site === undefined &&
 			document.readyState === "complete" &&

@@ -22,6 +22,12 @@ async function codeOf(link) {
 	return response?.ok ? "data:image/svg+xml," + encodeURIComponent(await response.text()) : "";
 }
 
+// A key has a smaller line of its own. Students can type the address without it to follow a simulation.
+function linkMarkup(link) {
+	const [address, key] = link.replace(/^https?:\/\//, "").split("#");
+	return html`${address}<small>${key ? "#" + key : ""}</small>`;
+}
+
 class ClassBar extends Panel {
 	#pupil = null;
 	#presenter = null;
@@ -32,7 +38,7 @@ class ClassBar extends Panel {
 		this.hidden = true;
 		setAttr(this, "role", "region");
 		setAttr(this, "aria-label", "The class");
-		fill(this, html`<p role="status"><b></b> <a target="_blank" rel="noopener"></a> <span></span></p>
+		fill(this, html`<p role="status"><b></b> <a target="_blank" rel="noopener" translate="no"></a> <span></span></p>
 			<form hidden><input class="field" name="token" type="password" autocomplete="off"
 				aria-label="Link, key or token" placeholder="Link, key or token">
 				<button class="button">Present with it</button></form>
@@ -127,8 +133,8 @@ class ClassBar extends Panel {
 		this.#say(on ? "The class follows at" : trouble ? "" : "The class is about to begin.",
 			trouble || (on ? [count, notice, lonely && HERE].filter(Boolean).join(" ") : ""));
 		this.find("a").hidden = this.find(".copy").hidden = !on;
+		if (this.find("a").href !== link) fill(this.find("a"), linkMarkup(link));
 		setAttr(this.find("a"), "href", link);
-		setText(this.find("a"), link.replace(/^https?:\/\//, ""));
 		setAttr(this.find("a"), "title", lonely ? HERE : null);
 		this.find(".code").hidden = !on || lonely;
 		setAttr(this, "data-state", on || !trouble ? "on" : "lost");
@@ -159,7 +165,7 @@ class ClassBar extends Panel {
 		if (document.querySelector(".class-code")) return; // the button was pressed twice
 		const dialog = element(html`<dialog class="class-code" aria-label="The address of the class">
 			<img alt="QR code of the address below" src="${code}">
-			<p translate="no">${link.replace(/^https?:\/\//, "")}</p>
+			<p translate="no">${linkMarkup(link)}</p>
 			<form method="dialog"><button class="button">Close</button></form></dialog>`);
 		dialog.addEventListener("close", () => dialog.remove());
 		document.body.append(dialog);
