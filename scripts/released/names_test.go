@@ -91,7 +91,7 @@ func local(t *testing.T, program string) *cluster {
 		c.addresses[0], "--data", filepath.Join(c.dir, "run")}); err != nil {
 		t.Fatal(err)
 	}
-	c.do(1, "PUT", "/v1/kv/x", "1")
+	c.api.Must("PUT", "http://"+c.addresses[0]+"/v1/kv/x", "1") // the token does not exist yet
 	token, err := os.ReadFile(filepath.Join(c.dir, "run", "token"))
 	if err != nil {
 		t.Fatal(err)
