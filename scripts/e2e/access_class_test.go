@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/chromedp/chromedp"
 )
 
 func TestOnlyPupilsWithTheKeyFollowToTheLiveCluster(t *testing.T) {
@@ -47,6 +49,29 @@ func TestOnlyPupilsWithTheKeyFollowToTheLiveCluster(t *testing.T) {
 	teacher.hides(a.ownerKey)
 	teacher.quiet()
 	pupil.quiet()
+}
+
+func TestAClassFollowsTheTeacherToALesson(t *testing.T) {
+	a := startWithKeys(t)
+	teacher := open(t, a.url+"/?teach=class&nodes=4"+a.ownerKey, 1280, 800)
+	teacher.waitForText("class-bar", "The class follows at ")
+	pupil := open(t, a.url+"/?follow=class", 1280, 800)
+	pupil.until("the pupil follows", func(s state) bool { return len(s.Nodes) == 4 })
+
+	teacher.navigateBy(`document.querySelector("page-header [data-part=learn]").click()`)
+	const presents = `document.querySelector("class-bar")?.textContent.includes("1 page follows")`
+	teacher.waitForLoaded("the class goes on in the course", `location.search.includes("course") && `+presents)
+	pupil.until("the pupil sees the course's cluster", func(s state) bool { return len(s.Nodes) == 1 })
+	teacher.shots("class-in-course")
+
+	teacher.run(chromedp.Navigate(a.url + "/?lessons&teach=class"))
+	const lesson = `document.querySelector('.museum-hall a[href*="scenario=figure8&"]')`
+	teacher.waitForLoaded("the lessons are listed", lesson+" !== null")
+	teacher.navigateBy(lesson + ".click()")
+	teacher.waitForLoaded("the class goes on in the lesson", `location.search.includes("figure8") && `+presents)
+	teacher.until("the lesson has begun", func(s state) bool { return len(s.Nodes) == 5 })
+	pupil.until("the pupil sees the lesson's cluster", func(s state) bool { return len(s.Nodes) == 5 })
+	teacher.shots("class-in-lesson")
 }
 
 func TestTheQRCodeOfAClassHasTheViewerKey(t *testing.T) {

@@ -104,8 +104,8 @@ const MANNERS = ["embed", "present", "theme", "lang", "layout", "details", "star
 /** withoutManners removes the parameters in MANNERS, such as the theme, from a query. @param {string} search */
 export const withoutManners = search => "?" + search.slice(1).split("&").filter(p => !MANNERS.includes(p.split("=")[0])).join("&");
 
-/** LOOKS are those of them that also apply to a link to another page. */
-export const LOOKS = ["theme", "lang", "layout"];
+/** LOOKS are those of them that also apply to a link to another page. A teacher keeps the class on that page. */
+export const LOOKS = ["theme", "lang", "layout", "teach"];
 
 /** mannered adds to a query what the page's own says of these, so that it stays in the address. */
 export function mannered(query, search, keys = MANNERS) {
