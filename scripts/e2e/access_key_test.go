@@ -84,6 +84,12 @@ func TestAVisitorWithoutAKeyIsToldWhichLinkToAskFor(t *testing.T) {
 	b.submit("token-card form", "http://127.0.0.1:1/?live"+a.ownerKey)
 	b.waitForText("token-card .problem", "This link is not for "+a.host())
 	b.shots("key-other-link")
+	b.submit("token-card form", "a-mistyped-token")
+	b.waitForText("token-card .why", "The token is wrong")
+	b.waitForText("token-card .hint", "the link for viewers")
+	if b.stores("a-mistyped-token") {
+		t.Error("the refused token is still stored")
+	}
 	b.submit("token-card form", "watch"+strings.Repeat("A", 26))
 	b.waitForText("token-card .why", "The key in the link is wrong or no longer valid")
 	b.submit("token-card form", " "+a.url+"/?live"+a.viewerKey+"\n")
@@ -110,8 +116,8 @@ func TestAVisitorWithoutAKeyIsToldWhichLinkToAskFor(t *testing.T) {
 	b.hides(a.ownerKey)
 	b.hides(a.viewerKey)
 
-	for language, text := range map[string]string{"en": "Ask the person", "de": "Bitte die Person",
-		"zh": "索取观看链接"} {
+	for language, text := range map[string]string{"en": "Otherwise ask for a link", "de": "Sonst bitte um einen Link",
+		"zh": "例如观看链接"} {
 		first := open(t, a.url+"/?live&lang="+language, 1280, 800)
 		first.waitForText("token-card", text)
 		first.shots("key-needed-first-screen-" + language)

@@ -5,18 +5,19 @@ import { Card } from "../../panels/card.js";
 import { fill, html, icon, setAttr, setText } from "../../text/html.js";
 import { upper } from "../../text/format.js";
 import { define } from "../../panels/panel.js";
-import { liveUri, tokenFor } from "../../addresses/uri.js";
+import { keepToken, liveUri, placeOf, tokenFor } from "../../addresses/uri.js";
 import { keepEntered } from "./entered-credential.js";
 
 const ANY_CREDENTIAL = "Link, key or token";
-const WHICH_LINK = "Ask the person who started Raftarium for the link for viewers, which ends with “#key=watch…”. "
-	+ "If you started it, use the first URL that it printed.";
-const WHERE_KEPT = "A key stays in this browser, and a token in this tab. raftarium run writes the token to DIR/token.";
+const WHICH_LINK = "If you started Raftarium, use the first URL that it printed. Otherwise ask for a link that ends with "
+	+ "“#key=…”, such as the link for viewers.";
+const WHERE_KEPT = "A key stays in this browser, and a token in this tab. raftarium run writes the token to DATA/token.";
 
 class TokenCard extends Card {
 	#address = "";
 	#source = null;  // of the latest view
 	#denied = false; // the card is about a denial, whose cluster may not be the one on the stage
+	#usesKeys = "";  // the place of the last cluster that has asked for a key
 
 	build() {
 		super.build();
@@ -52,7 +53,12 @@ class TokenCard extends Card {
 	/** prompt asks for the credential of a cluster that has denied access. */
 	prompt(uri, why, needsKey) {
 		this.#denied = true;
-		if (needsKey) this.#show(uri, "Enter a link", why, WHICH_LINK);
+		// A refused token would be sent again after a reload, even if the cluster then needs none.
+		if (tokenFor(uri)) keepToken(uri, "");
+
+		// The denial of a wrong token does not say whether the cluster uses keys.
+		if (needsKey) this.#usesKeys = placeOf(uri);
+		if (this.#usesKeys === placeOf(uri)) this.#show(uri, "Enter a link", why, WHICH_LINK);
 		else this.#show(uri, "Enter a token", why, "It stays in this tab. The read-only token is enough.", "Token of this cluster");
 	}
 

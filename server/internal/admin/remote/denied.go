@@ -8,9 +8,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// errDenied reports that a server refused the event stream because of the token. A 401 response to
-// a probe does not mean that the stream will be refused, because the stream of 'raftarium run' is
-// open to all viewers.
+// errDenied reports that a server refused the event stream because of the token.
 var errDenied = errors.New("access denied")
 
 // isDenied reports whether err comes from explainDenial.
@@ -37,5 +35,6 @@ func (w *Watcher) explainDenial(address string) error {
 		advice = "the token in " + w.TokenFile + " is wrong or has been revoked; " +
 			"run the command again with a current token"
 	}
+	advice += "; for 'raftarium attach', the file must contain what follows #key= in its URL"
 	return TokenError{fmt.Errorf("watching %s: %w: %s", address, errDenied, advice)}
 }
