@@ -100,6 +100,17 @@ func (b *browser) expectedOutage() {
 	b.problems = nil
 }
 
+// The texts that acknowledge an action are loaded at the first action.
+func TestTheFirstActionAfterRunHasStoppedThrowsNoException(t *testing.T) {
+	r := startRestartable(t, "--nodes", "1")
+	b := open(t, r.url+"/?nodes=3", 1366, 625)
+	b.until("there is a leader", hasLeader)
+	r.stop(syscall.SIGINT)
+	b.act(`{type: "propose", key: "x", value: "1"}`)
+	b.until("the write is confirmed", func(state) bool { return b.receiptOf("x") == "confirmed" })
+	b.expectedOutage()
+}
+
 func TestAnOpenPageFollowsRestartsOfRun(t *testing.T) {
 	r := startRestartable(t)
 	b := open(t, r.url+"/?attach=ws://"+r.address, 1366, 625)

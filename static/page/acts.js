@@ -45,7 +45,8 @@ export class Acts {
 		if (rows && view.acts.length === 0) this.#say(ROWS);
 		if (view.acts.length > 0) {
 			this.#gather(view.acts);
-			this.#tell(view, this.#begun);
+			// Its texts cannot be loaded while the server is down. The action itself has still taken effect.
+			this.#tell(view, this.#begun).catch(error => console.info("raftarium: no hint for an action:", error.message));
 			this.#begun = false;
 			clearTimeout(this.#timer);
 			this.#timer = setTimeout(() => this.done(), SOON);
