@@ -24,6 +24,9 @@ const maxResponse = 2 << 20
 // just-cancelled stream is not idle yet.
 type connections struct {
 	http1, http2 tlscheck.RoundTripper
+	// metrics never carries a credential, so its connections need no check for TLS. A metrics port
+	// therefore receives no other request than GET /metrics.
+	metrics tlscheck.RoundTripper
 
 	mu     sync.Mutex
 	open   map[*trackedConn]struct{}
@@ -46,8 +49,10 @@ func newConnections(opt *Options) *connections {
 	http2.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second,
 		PingTimeout: 2 * time.Second}
 
-	c.http1, c.http2 = http1, http2
+	c.http1, c.http2, c.metrics = http1, http2, http1
 	if opt.User != "" {
+		c.metrics = http1.Clone()
+
 		// The token is sent to every member, including one that has been restarted with TLS.
 		c.http1 = tlscheck.Wrap(http1, func(*url.URL) string { return "/version" })
 		c.http2 = tlscheck.WrapHTTP2(http2)
@@ -73,6 +78,7 @@ func (c *connections) dial(ctx context.Context, network, address string) (net.Co
 func (c *connections) close() {
 	c.http1.CloseIdleConnections() // this also cancels dials in progress
 	c.http2.CloseIdleConnections()
+	c.metrics.CloseIdleConnections()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true
