@@ -23,10 +23,10 @@ const maxResponse = 2 << 20
 // close them all: http.Transport only closes idle connections, and a connection with a
 // just-cancelled stream is not idle yet.
 type connections struct {
+	// http1 and http2 are for API calls, which may contain the password or the auth token.
 	http1, http2 tlscheck.RoundTripper
-	// metrics never carries a credential, so its connections need no check for TLS. A metrics port
-	// therefore receives no other request than GET /metrics.
-	metrics tlscheck.RoundTripper
+	// anonymous is for GET requests. They contain no credentials, so they skip the check for TLS.
+	anonymous *http.Transport
 
 	mu     sync.Mutex
 	open   map[*trackedConn]struct{}
@@ -41,6 +41,9 @@ func newConnections(opt *Options) *connections {
 			Protocols: &http.Protocols{}, IdleConnTimeout: time.Minute,
 			TLSHandshakeTimeout: 5 * time.Second}
 	}
+	c.anonymous = transport()
+	c.anonymous.Protocols.SetHTTP1(true)
+
 	http1, http2 := transport(), transport()
 	http1.Protocols.SetHTTP1(true)
 	http2.Protocols.SetHTTP2(true)
@@ -49,10 +52,8 @@ func newConnections(opt *Options) *connections {
 	http2.HTTP2 = &http.HTTP2Config{SendPingTimeout: 10 * time.Second,
 		PingTimeout: 2 * time.Second}
 
-	c.http1, c.http2, c.metrics = http1, http2, http1
+	c.http1, c.http2 = http1, http2
 	if opt.User != "" {
-		c.metrics = http1.Clone()
-
 		// The token is sent to every member, including one that has been restarted with TLS.
 		c.http1 = tlscheck.Wrap(http1, func(*url.URL) string { return "/version" })
 		c.http2 = tlscheck.WrapHTTP2(http2)
@@ -78,7 +79,7 @@ func (c *connections) dial(ctx context.Context, network, address string) (net.Co
 func (c *connections) close() {
 	c.http1.CloseIdleConnections() // this also cancels dials in progress
 	c.http2.CloseIdleConnections()
-	c.metrics.CloseIdleConnections()
+	c.anonymous.CloseIdleConnections()
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.closed = true

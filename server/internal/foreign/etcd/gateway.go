@@ -47,12 +47,12 @@ func (c *Client) gateway(ctx context.Context, at, token string, r *request) erro
 }
 
 // get returns the body of a successful response to a GET request.
-func get(ctx context.Context, t http.RoundTripper, url string) (*http.Response, []byte, error) {
+func (c *Client) get(ctx context.Context, url string) (*http.Response, []byte, error) {
 	req, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)
 	if err != nil {
 		return nil, nil, err
 	}
-	res, body, err := roundTrip(t, req)
+	res, body, err := roundTrip(c.conns.anonymous, req)
 	if err == nil && res.StatusCode != http.StatusOK {
 		err = probe.Unexpected(res, body)
 	}
@@ -61,7 +61,7 @@ func get(ctx context.Context, t http.RoundTripper, url string) (*http.Response, 
 
 // getJSON unmarshals the response to a GET request, and returns its header.
 func (c *Client) getJSON(ctx context.Context, url string, into any) (http.Header, error) {
-	res, body, err := get(ctx, c.conns.http1, url)
+	res, body, err := c.get(ctx, url)
 	if err != nil {
 		return nil, err
 	}

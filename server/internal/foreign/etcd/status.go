@@ -69,7 +69,7 @@ func (c *Client) Raft(ctx context.Context, at string) (Raft, error) {
 
 // Metrics returns a member's response to GET /metrics.
 func (c *Client) Metrics(ctx context.Context, at string) ([]byte, error) {
-	_, body, err := get(ctx, c.conns.metrics, at+"/metrics")
+	_, body, err := c.get(ctx, at+"/metrics")
 	if err != nil {
 		return nil, fmt.Errorf("reading %s/metrics: %w", at, err)
 	}
