@@ -29,15 +29,21 @@ type Cluster interface {
 // change is in progress.
 const retryTimeout = 10 * time.Second
 
-// retryWindow returns how long a rejected request should be retried; 0 means not at all. A
-// rejection because the change would lose the quorum is retried briefly, since the leader treats a
-// new server as unreachable until its first responses arrive.
-func retryWindow(r *endpoint.StatusError) time.Duration {
+// contactTimeout is how long a request is retried while the leader has not heard from a server that
+// the request needs. The leader treats a new server as unreachable until its first responses
+// arrive, and a running server after a stall of about one election timeout.
+const contactTimeout = 2 * time.Second
+
+// retryWindow returns how long a rejected request should be retried; 0 means not at all.
+func retryWindow(path string, r *endpoint.StatusError) time.Duration {
+	wouldLoseQuorum := r.Why == raft.WhyWouldStall.Name()
+	successorIsSilent := path == transferPath && r.Why == raft.WhyUnreachable.Name()
+
 	switch {
 	case r.Status == http.StatusServiceUnavailable:
 		return retryTimeout
-	case r.Why == raft.WhyWouldStall.Name():
-		return retryTimeout / 5
+	case wouldLoseQuorum || successorIsSilent:
+		return contactTimeout
 	}
 	return 0
 }
@@ -63,7 +69,7 @@ func submit(ctx context.Context, c Cluster, what, path string, request any,
 		switch {
 		case !refused:
 			return err
-		case time.Since(begun) > retryWindow(r) || !timeutil.Sleep(ctx, 200*time.Millisecond):
+		case time.Since(begun) > retryWindow(path, r) || !timeutil.Sleep(ctx, 200*time.Millisecond):
 			if r.Status == http.StatusServiceUnavailable && !exit.Interrupted(ctx) {
 				err = explainedRefusal{survey.ExplainStall(c, err), r}
 			}

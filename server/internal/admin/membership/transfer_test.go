@@ -2,8 +2,11 @@ package membership_test
 
 import (
 	"encoding/json"
+	"io"
+	"math"
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -14,6 +17,66 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
+
+// The mock leader S1 refuses a transfer to S2 until it has heard from S2 again.
+func TestATransferWaitsBrieflyForASilentTarget(t *testing.T) {
+	for name, test := range map[string]struct {
+		refusals int32
+		status   int
+	}{
+		"the target has stalled briefly": {1, 0},
+		"the target is down":             {math.MaxInt32, exit.Failed},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			var requests atomic.Int32
+			c := mockCluster(t, func(w http.ResponseWriter) {
+				if requests.Add(1) <= test.refusals {
+					w.WriteHeader(http.StatusConflict)
+					_, _ = io.WriteString(w,
+						`{"error":"it has not been heard from recently","why":"unreachable"}`)
+				}
+			}, func() (raft.NodeID, raft.Term) {
+				if requests.Load() > test.refusals {
+					return 2, 2
+				}
+				return 1, 1
+			})
+
+			after, err := membership.Transfer(t.Context(), c, &survey.Survey{Leader: 1, Term: 1}, 2)
+			switch {
+			case exit.Status(err) != test.status:
+				t.Errorf("%v after %d requests, want exit status %d", err, requests.Load(), test.status)
+			case err == nil && after.Leader != 2:
+				t.Errorf("the leader is %v, want S2", after.Leader)
+			case err != nil && !strings.Contains(err.Error(), "not been heard from"):
+				t.Errorf("the error %q lacks the leader's reason", err)
+			}
+		})
+	}
+}
+
+// mockCluster returns a connection to a mock of three voters. onTransfer responds to each request
+// for a transfer, and current returns the leader and the term for each status.
+func mockCluster(t *testing.T, onTransfer func(http.ResponseWriter),
+	current func() (raft.NodeID, raft.Term)) membership.Cluster {
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/v1/admin/transfer":
+			onTransfer(w)
+		case "/v1/status":
+			leader, term := current()
+			_ = json.NewEncoder(w).Encode(wire.Metadata{ID: leader, Leader: &leader, Term: term,
+				Members:       []wire.MemberStatus{{ID: 1}, {ID: 2}, {ID: 3}},
+				Configuration: wire.Configuration{Voters: []raft.NodeID{1, 2, 3}}})
+		}
+	}))
+	t.Cleanup(s.Close)
+
+	c := remote.New()
+	c.Endpoints = s.Listener.Addr().String()
+	return c
+}
 
 // The mock leader S1 responds that the outcome is unknown. A few polls later, term 2 has a leader.
 func TestATransferWithAnUnknownOutcomeWaitsForTheElection(t *testing.T) {
@@ -29,24 +92,15 @@ func TestATransferWithAnUnknownOutcomeWaitsForTheElection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			var requests, polls atomic.Int32
-			s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-				switch r.URL.Path {
-				case "/v1/admin/transfer":
-					requests.Add(1)
-					w.WriteHeader(http.StatusGatewayTimeout)
-				case "/v1/status":
-					leader, term := raft.NodeID(1), raft.Term(1)
-					if requests.Load() > 0 && polls.Add(1) > 3 {
-						leader, term = test.winner, 2
-					}
-					_ = json.NewEncoder(w).Encode(wire.Metadata{ID: leader, Leader: &leader, Term: term,
-						Members:       []wire.MemberStatus{{ID: 1}, {ID: 2}, {ID: 3}},
-						Configuration: wire.Configuration{Voters: []raft.NodeID{1, 2, 3}}})
+			c := mockCluster(t, func(w http.ResponseWriter) {
+				requests.Add(1)
+				w.WriteHeader(http.StatusGatewayTimeout)
+			}, func() (raft.NodeID, raft.Term) {
+				if requests.Load() > 0 && polls.Add(1) > 3 {
+					return test.winner, 2
 				}
-			}))
-			defer s.Close()
-			c := remote.New()
-			c.Endpoints = s.Listener.Addr().String()
+				return 1, 1
+			})
 			after, err := membership.Transfer(t.Context(), c, &survey.Survey{Leader: 1, Term: 1}, test.to)
 			if exit.Status(err) != test.status || requests.Load() != 1 {
 				t.Fatalf("%v after %d requests, want exit status %d after one", err, requests.Load(),
