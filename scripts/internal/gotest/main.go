@@ -65,6 +65,13 @@ func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, 
 	return r.summary.print(w, r.elapsed(), forbidSkips), nil
 }
 
+// raceOptions make the race detector faster, and do not change what it detects.
+//
+// By default each process sleeps for a second before it exits, and the tests start hundreds. The
+// detector also clears its shadow memory for a large allocation by mapping it again, so that each
+// of those pages then faults. Below the threshold, which is 64 MiB here, it writes zeros instead.
+const raceOptions = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
+
 // setEnvironment prepares the environment of all builds and tests.
 func setEnvironment() error {
 	root, err := os.Getwd()
@@ -77,9 +84,7 @@ func setEnvironment() error {
 	}
 	env := map[string]string{"CGO_ENABLED": "0",
 		"GOROOT": strings.TrimSpace(goroot), // programs built with -trimpath do not know it
-		// By default each process sleeps for a second before it exits, and the tests start
-		// hundreds.
-		"GORACE": "atexit_sleep_ms=0 " + os.Getenv("GORACE"),
+		"GORACE": raceOptions + " " + os.Getenv("GORACE"),
 		// scripts/prerequisites.sh installs some programs in bin/tools.
 		"PATH": filepath.Join(root, "bin/tools/bin") + ":" + os.Getenv("PATH") + ":/usr/sbin"}
 	for name, value := range env {
