@@ -52,6 +52,7 @@ func (quotaDisk) Space(string) (size, free uint64, err error) { return 1 << 40, 
 
 func TestDeletesRecoverFromAnUnreportedQuota(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	t.Parallel()
 	c, disks := onDisksOfASize(t, 1, func(cfg *server.Config) { cfg.FS = quotaDisk{cfg.FS.(*crashfs.FS)} })
 	disks[1].Room(20 << 20)

@@ -13,6 +13,7 @@ import (
 
 func TestOverwritesDoNotFillADiskOfTheAdvisedSize(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	t.Parallel()
 	const keys, valueBytes = 20, 1_000_000
 	var log lockedBuffer

@@ -126,6 +126,7 @@ func TestFullDiskOfTheLeaderGivesWayAndComesBack(t *testing.T) {
 // In memory the log of a key-value machine is dropped before it fills the store.
 func TestMemoryDropsItsLogInTime(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	t.Parallel()
 	c := newCluster(t, 1, inMemory)
 	for range 200 { // twice what it may hold

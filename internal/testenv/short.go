@@ -25,6 +25,15 @@ func WithoutRace(t testing.TB) {
 	}
 }
 
+// RacedSize returns raced under the race detector, and full otherwise. It is for sweeps whose cases
+// all use goroutines in the same way. Another part of .ci/run must run the full sweep.
+func RacedSize[T any](full, raced T) T {
+	if os.Getenv(RacedVariable) != "" {
+		return raced
+	}
+	return full
+}
+
 // Size returns the size of a sweep, such as its number of seeds: short if Short returns true, as
 // in 'make test', and full otherwise.
 func Size[T any](full, short T) T {

@@ -55,6 +55,7 @@ func isDeliberate(line string) bool {
 // the output of 'apidiff -m -w FILE MODULE' in a checkout of that release. Despite its name, the
 // file is a zip archive. You can delete packages from it that the compatibility promise omits.
 func TestExportedNamesKeepWorking(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	program, current := filepath.Join(dir, "apidiff"), filepath.Join(dir, "current")
 	runGoTool(t, dir, "go", "install", apidiff)

@@ -17,6 +17,7 @@ import (
 // TestNamesOfThePageStay loads the page's JavaScript modules in Node.js, and checks the names in
 // the page's API and its URL parameters.
 func TestNamesOfThePageStay(t *testing.T) {
+	t.Parallel()
 	node := testenv.Node(t)
 	dir := t.TempDir()
 	if err := os.CopyFS(dir, os.DirFS("../../static")); err != nil {

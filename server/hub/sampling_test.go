@@ -210,6 +210,7 @@ func (r *replay) deliver(s *replayedStream, now raft.Time) {
 // repeatedly start and stop sampling their events. The checker must report no violation.
 func TestSamplingRaisesNoFalseAlarm(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	const span = 5 * raft.Second
 	var sampled uint64
 	for seed := range *samplingSeeds {

@@ -99,6 +99,7 @@ func checkEscapedValues(t *testing.T, s *served) {
 
 func TestNoOutputBypassesTheEscapingWriters(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	direct := regexp.MustCompile(`.*(\bos\.Std(out|err)\b|\bfmt\.Print).*`)
 	// These run as other programs, or pass the streams on to other programs. serveroutput.go opens
 	// the streams that main wraps in the escaping writers.

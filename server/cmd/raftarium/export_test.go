@@ -69,6 +69,7 @@ func write(t *testing.T, path string, body []byte) {
 // what kind that is, and no half a file is left.
 func TestExportTellsWhatIsWrong(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	dir := t.TempDir()
 	r, _ := played(t, sim.DefaultConfig(), 30*raft.Second)
 	path, cut, foreign := filepath.Join(dir, "run"), filepath.Join(dir, "cut"),

@@ -66,6 +66,7 @@ func TestExportOpensTheFoldsOfAShortRangeThatHasNothingElse(t *testing.T) {
 
 func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	cfg := sim.DefaultConfig()
 	cfg.Nemesis = sim.AllFaults(300*raft.Millisecond, 60*raft.Second)
 	path := recordingOf(t, cfg, 60*raft.Second)
@@ -95,6 +96,7 @@ func TestExportRefusesALargeDiagramAndSuggestsARangeThatWorks(t *testing.T) {
 // Each range is the longest that release 0.8 exports from its start.
 func TestExportAcceptsTheRangesOfEarlierReleases(t *testing.T) {
 	testenv.SkipIfShort(t)
+	testenv.WithoutRace(t)
 	for query, ranges := range map[string][]string{
 		"nodes=25&delay=140&jitter=1&clients=0": {"mermaid --to 367ms", "sequence --to 406ms",
 			"mermaid --from 3s --to 3106ms", "sequence --from 3s --to 3125ms"},

@@ -64,6 +64,18 @@ func (r *interruptible) steps(disk *crashfs.FS) (steps []int) {
 	return steps
 }
 
+// stride is the distance between the steps that a sweep interrupts. The parts "test" and "slow" of
+// .ci/run interrupt every step.
+func stride() int { return testenv.RacedSize(1, 10) }
+
+// sampledSteps returns the steps that a sweep interrupts.
+func (r *interruptible) sampledSteps(disk *crashfs.FS) (sample []int) {
+	for chunk := range slices.Chunk(r.steps(disk), stride()) {
+		sample = append(sample, chunk[0])
+	}
+	return sample
+}
+
 // finished reports whether all directories are complete. Otherwise each must be empty or refused.
 func (r *interruptible) finished(what string, disk *crashfs.FS) bool {
 	r.t.Helper()
@@ -135,7 +147,7 @@ func (r *interruptible) losePowerAtEachStep(start *crashfs.FS) {
 	if err := r.run(clean); err != nil {
 		r.t.Fatal(err)
 	}
-	for _, step := range r.steps(start) {
+	for _, step := range r.sampledSteps(start) {
 		disk := start.Clone(uint64(step))
 		disk.CrashAt(step)
 		_ = r.run(disk)
@@ -177,7 +189,7 @@ func (r *interruptible) killedAtCommit(offset int) *crashfs.FS {
 
 func TestARestoreThatFailsAtAnyStepLeavesNothing(t *testing.T) {
 	r := newInterruptible(t)
-	for _, step := range r.steps(crashfs.New(0)) {
+	for _, step := range r.sampledSteps(crashfs.New(0)) {
 		disk := crashfs.New(0)
 		disk.FailAt(step, syscall.EIO, false)
 		err := r.run(disk)
@@ -201,7 +213,7 @@ func TestARollbackSurvivesAPowerLossAtEachStep(t *testing.T) {
 	r := newInterruptible(t)
 	steps := r.steps(crashfs.New(0))
 	lastSync := steps[len(steps)-1] - 2*len(r.dirs) // the removal of the records follows
-	for step, crashed := lastSync+1, true; crashed; step++ {
+	for step, crashed := lastSync+1, true; crashed; step += stride() {
 		disk := crashfs.New(uint64(step))
 		disk.FailAt(lastSync, syscall.EIO, false)
 		disk.CrashAt(step)
