@@ -265,7 +265,7 @@ func headline(s *trace.State) string {
 	return title
 }
 
-// healthy checks that each setup shows the correct leader and never shows a warning.
+// healthy checks that each setup shows the correct leader, and warns of nothing but measured delays.
 func (in *installation) healthy(setups ...setup) {
 	l := in.leader()
 	id := regexp.MustCompile(`etcd_server_id\{server_id="(\w+)"\}`).FindStringSubmatch(
@@ -275,7 +275,7 @@ func (in *installation) healthy(setups ...setup) {
 		start := time.Now()
 		v := in.attach(t, s)
 		until(t, v.Cluster, "a leader", func(state *trace.State) bool {
-			if title := headline(state); !quiet.MatchString(title) {
+			if title := headline(state); !quiet.MatchString(title) && !delay.MatchString(title) {
 				t.Fatalf("a healthy cluster gets the headline %q", title)
 			}
 			leader, _ := world.ReportedLeader(state)
@@ -291,8 +291,9 @@ func (in *installation) healthy(setups ...setup) {
 			writes += maxMissed
 		}
 		in.watchWrites(t, v, writes, s.visible, func(state *trace.State) {
-			if title := headline(state); !quiet.MatchString(title) ||
-				!strings.HasPrefix(title, leader) {
+			title := headline(state)
+			namesLeader := quiet.MatchString(title) && strings.HasPrefix(title, leader)
+			if !namesLeader && !delay.MatchString(title) {
 				t.Fatalf("%s leads a healthy cluster, and the headline is %q", leader, title)
 			}
 		})
@@ -306,6 +307,7 @@ func (in *installation) healthy(setups ...setup) {
 			switch {
 			case leads.MatchString(line), s.limited && strings.Contains(line, "less detail"):
 			case strings.Contains(line, "Without the metrics of"): // load balancers and gRPC-only ports
+			case delay.MatchString(line):
 			case s.visible < 3 && strings.Contains(line, "is not visible from here") &&
 				(s.limited || strings.Contains(line, "--member m")):
 				hidden++
@@ -322,6 +324,10 @@ func (in *installation) healthy(setups ...setup) {
 // quiet matches the UI headlines that are not warnings.
 var quiet = regexp.MustCompile(`^(S\d leads term \d+|` +
 	`No server is visible from here|Nothing is known yet)$`)
+
+// delay matches the reports of slow polls and slow round trips. They are true whenever a busy
+// machine starves the members. TestRecordedIncidentsAreNamed checks for false ones.
+var delay = regexp.MustCompile(`responds? slowly|has (a slow link|slow links) to`)
 
 // watchWrites writes keys sequentially, and waits after each write until the given number of
 // members show it. It calls check with every intermediate state.
