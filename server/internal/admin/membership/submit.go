@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Cluster is a connection to the cluster that is changed.
@@ -34,15 +35,17 @@ const retryTimeout = 10 * time.Second
 // arrive, and a running server after a stall of about one election timeout.
 const contactTimeout = 2 * time.Second
 
-// retryWindow returns how long a rejected request should be retried; 0 means not at all.
-func retryWindow(path string, r *endpoint.StatusError) time.Duration {
+// retryWindow returns how long to retry a request that a server has refused with the error r. It
+// returns 0 if the refusal is final.
+func retryWindow(request any, r *endpoint.StatusError) time.Duration {
+	_, isTransfer := request.(wire.TransferRequest)
+	targetIsUnreachable := isTransfer && r.Why == raft.WhyUnreachable.Name()
 	wouldLoseQuorum := r.Why == raft.WhyWouldStall.Name()
-	successorIsSilent := path == transferPath && r.Why == raft.WhyUnreachable.Name()
 
 	switch {
 	case r.Status == http.StatusServiceUnavailable:
 		return retryTimeout
-	case wouldLoseQuorum || successorIsSilent:
+	case targetIsUnreachable || wouldLoseQuorum:
 		return contactTimeout
 	}
 	return 0
@@ -66,10 +69,12 @@ func submit(ctx context.Context, c Cluster, what, path string, request any,
 		}
 		err = c.Submit(ctx, s, what, path, body)
 		r, refused := err.(*endpoint.StatusError)
-		switch {
-		case !refused:
+		if !refused {
 			return err
-		case time.Since(begun) > retryWindow(path, r) || !timeutil.Sleep(ctx, 200*time.Millisecond):
+		}
+
+		isFinal := time.Since(begun) > retryWindow(request, r)
+		if isFinal || !timeutil.Sleep(ctx, 200*time.Millisecond) {
 			if r.Status == http.StatusServiceUnavailable && !exit.Interrupted(ctx) {
 				err = explainedRefusal{survey.ExplainStall(c, err), r}
 			}

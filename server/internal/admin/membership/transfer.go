@@ -17,8 +17,6 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-const transferPath = "/v1/admin/transfer"
-
 // ErrOnlyVoter is wrapped by the error of a transfer in a cluster that has one voter.
 var ErrOnlyVoter = errors.New("the only server with a vote")
 
@@ -31,7 +29,7 @@ const lateElectionTimeout = 5 * time.Second
 func Transfer(ctx context.Context, c Cluster, before *survey.Survey,
 	to raft.NodeID) (*survey.Survey, error) {
 	const what = "transferring leadership"
-	err := submit(ctx, c, what, transferPath, wire.TransferRequest{Node: to},
+	err := submit(ctx, c, what, "/v1/admin/transfer", wire.TransferRequest{Node: to},
 		func(s *survey.Survey) error {
 			if to == 0 && len(s.Members.Voters) == 1 {
 				return fmt.Errorf("%s: %s is %w", what, humanize.List(s.Members.Voters),

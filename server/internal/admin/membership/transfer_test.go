@@ -19,7 +19,7 @@ import (
 )
 
 // The mock leader S1 refuses a transfer to S2 until it has heard from S2 again.
-func TestATransferWaitsBrieflyForASilentTarget(t *testing.T) {
+func TestATransferIsRetriedBrieflyIfItsTargetIsUnreachable(t *testing.T) {
 	for name, test := range map[string]struct {
 		refusals int32
 		status   int
