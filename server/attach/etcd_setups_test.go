@@ -265,7 +265,8 @@ func headline(s *trace.State) string {
 	return title
 }
 
-// healthy checks that each setup shows the correct leader, and warns of nothing but measured delays.
+// healthy checks that each setup shows the correct leader. The only warning that it accepts is that
+// members respond slowly.
 func (in *installation) healthy(setups ...setup) {
 	l := in.leader()
 	id := regexp.MustCompile(`etcd_server_id\{server_id="(\w+)"\}`).FindStringSubmatch(
@@ -275,7 +276,7 @@ func (in *installation) healthy(setups ...setup) {
 		start := time.Now()
 		v := in.attach(t, s)
 		until(t, v.Cluster, "a leader", func(state *trace.State) bool {
-			if title := headline(state); !quiet.MatchString(title) && !delay.MatchString(title) {
+			if title := headline(state); !quiet.MatchString(title) && !slowMember.MatchString(title) {
 				t.Fatalf("a healthy cluster gets the headline %q", title)
 			}
 			leader, _ := world.ReportedLeader(state)
@@ -293,7 +294,7 @@ func (in *installation) healthy(setups ...setup) {
 		in.watchWrites(t, v, writes, s.visible, func(state *trace.State) {
 			title := headline(state)
 			namesLeader := quiet.MatchString(title) && strings.HasPrefix(title, leader)
-			if !namesLeader && !delay.MatchString(title) {
+			if !namesLeader && !slowMember.MatchString(title) {
 				t.Fatalf("%s leads a healthy cluster, and the headline is %q", leader, title)
 			}
 		})
@@ -307,7 +308,7 @@ func (in *installation) healthy(setups ...setup) {
 			switch {
 			case leads.MatchString(line), s.limited && strings.Contains(line, "less detail"):
 			case strings.Contains(line, "Without the metrics of"): // load balancers and gRPC-only ports
-			case delay.MatchString(line):
+			case slowMember.MatchString(line):
 			case s.visible < 3 && strings.Contains(line, "is not visible from here") &&
 				(s.limited || strings.Contains(line, "--member m")):
 				hidden++
@@ -325,9 +326,10 @@ func (in *installation) healthy(setups ...setup) {
 var quiet = regexp.MustCompile(`^(S\d leads term \d+|` +
 	`No server is visible from here|Nothing is known yet)$`)
 
-// delay matches the reports of slow polls and slow round trips. They are true whenever a busy
-// machine starves the members. TestRecordedIncidentsAreNamed checks for false ones.
-var delay = regexp.MustCompile(`responds? slowly|has (a slow link|slow links) to`)
+// slowMember matches the warning that members respond slowly. That warning is correct when a busy
+// machine leaves the members too little CPU time. TestRecordedIncidentsAreNamed, which does not
+// depend on the machine's speed, checks that a cluster without delays never gets it.
+var slowMember = regexp.MustCompile(`responds? slowly`)
 
 // watchWrites writes keys sequentially, and waits after each write until the given number of
 // members show it. It calls check with every intermediate state.
