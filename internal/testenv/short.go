@@ -25,8 +25,8 @@ func WithoutRace(t testing.TB) {
 	}
 }
 
-// RacedSize returns raced under the race detector, and full otherwise. It is for sweeps whose cases
-// all use goroutines in the same way. Another part of .ci/run must run the full sweep.
+// RacedSize returns raced under the race detector, and full otherwise. Use it to shorten a test
+// whose cases all run the same concurrent code, if .ci/run also runs all cases without -race.
 func RacedSize[T any](full, raced T) T {
 	if os.Getenv(RacedVariable) != "" {
 		return raced

@@ -65,11 +65,13 @@ func runSuite(w io.Writer, args []string, race, forbidSkips bool) (passed bool, 
 	return r.summary.print(w, r.elapsed(), forbidSkips), nil
 }
 
-// raceOptions make the race detector faster, and do not change what it detects.
+// raceOptions speed up tests under the race detector.
 //
-// By default each process sleeps for a second before it exits, and the tests start hundreds. The
-// detector also clears its shadow memory for a large allocation by mapping it again, so that each
-// of those pages then faults. Below the threshold, which is 64 MiB here, it writes zeros instead.
+// atexit_sleep_ms=0 removes the second for which each process sleeps before it exits. The tests
+// start hundreds of processes.
+//
+// clear_shadow_mmap_threshold makes the detector clear up to 64 MiB of shadow memory with memset.
+// By default it uses mmap for large allocations, which causes a page fault for each page.
 const raceOptions = "atexit_sleep_ms=0 clear_shadow_mmap_threshold=67108864"
 
 // setEnvironment prepares the environment of all builds and tests.

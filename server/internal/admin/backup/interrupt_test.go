@@ -64,11 +64,11 @@ func (r *interruptible) steps(disk *crashfs.FS) (steps []int) {
 	return steps
 }
 
-// stride is the distance between the steps that a sweep interrupts. The parts "test" and "slow" of
-// .ci/run interrupt every step.
+// stride makes the tests interrupt a restore at every step, but only at every tenth step under the
+// race detector.
 func stride() int { return testenv.RacedSize(1, 10) }
 
-// sampledSteps returns the steps that a sweep interrupts.
+// sampledSteps returns the steps at which a test interrupts a restore; see stride.
 func (r *interruptible) sampledSteps(disk *crashfs.FS) (sample []int) {
 	for chunk := range slices.Chunk(r.steps(disk), stride()) {
 		sample = append(sample, chunk[0])

@@ -56,8 +56,8 @@ func TestATransferIsRetriedBrieflyIfItsTargetIsUnreachable(t *testing.T) {
 	}
 }
 
-// mockCluster returns a connection to a mock of three voters. onTransfer responds to each request
-// for a transfer, and current returns the leader and the term for each status.
+// mockCluster returns a connection to a mock cluster of three voters. onTransfer handles each
+// transfer request. current returns the leader and the term that /v1/status reports.
 func mockCluster(t *testing.T, onTransfer func(http.ResponseWriter),
 	current func() (raft.NodeID, raft.Term)) membership.Cluster {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
