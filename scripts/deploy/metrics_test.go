@@ -105,14 +105,15 @@ func TestQueriesNameMetricsOfTheProgram(t *testing.T) {
 	}
 }
 
-// metrics returns the label names of each metric. Raftarium's own metrics come from the list of
-// released names, and the rest from scraping a server that uses TLS.
+// metrics returns the label names of each metric. Raftarium's own metrics come from the
+// manual's reference, and the rest from scraping a server that uses TLS.
 func metrics(t *testing.T) map[string][]string {
 	t.Helper()
 	all := map[string][]string{}
-	for line := range strings.Lines(read(t, "../released/testdata/names/metrics.txt")) {
-		words := strings.Fields(line) // run|serve, name, type, labels
-		all[words[1]] = append(all[words[1]], words[3:]...)
+	row := regexp.MustCompile(`(?m)^\| .(raftarium_\w+). \| \w+ \|([^|]*)\|`)
+	for _, m := range row.FindAllStringSubmatch(read(t, "../../docs/metrics.md"), -1) {
+		// 'raftarium run' adds the label node to the metrics of its servers.
+		all[m[1]] = append(regexp.MustCompile(`\w+`).FindAllString(m[2], -1), "node")
 	}
 	c := newCluster(t)
 	c.start(serverSpec{command: []string{program, "serve", "--id", "1", "--peers",

@@ -96,8 +96,7 @@ func (c *cluster) do(id int, method, path, body string) string {
 		"Bearer "+c.token).Body
 }
 
-// awaitGroup waits until a server has started a Raft group. Until then, earlier releases respond
-// with 404.
+// awaitGroup waits until a server has started a Raft group. Until then, it may respond with 404.
 func (c *cluster) awaitGroup(id int, name string) {
 	c.t.Helper()
 	for end := time.Now().Add(waitTimeout); ; time.Sleep(pollInterval) {

@@ -17,7 +17,7 @@ import (
 // The commands 'lock' and 'record' of both versions run throughout a rolling upgrade, in which
 // servers of both versions take a snapshot at the same time.
 func TestAnUpgradeKeepsLocksAndRaisesNoAlarm(t *testing.T) {
-	programs := []string{latest.program(t), currentBinary}
+	programs := []string{releasedBinary(t), currentBinary}
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 3, 3)
 	c.startAll(programs[0])

@@ -15,7 +15,7 @@ import (
 var jsonTypes = map[string]any{
 	"status": wire.Metadata{}, "error": wire.ErrorBody{}, "written": server.Written{},
 	"transfer": wire.TransferRequest{}, "change": wire.ChangeRequest{}, "accepted": wire.Accepted{},
-	"cut": wire.Cut{}, "hello": server.PeerHello{}, "page": wire.KeyPage{},
+	"cut": wire.Cut{}, "page": wire.KeyPage{},
 	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{}, "watch": wire.WatchLine{},
 	"groups": wire.Groups{}, "addGroup": wire.GroupRequest{}, "expiringCut": wire.ExpiringCutRequest{},
 }

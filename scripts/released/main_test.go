@@ -1,12 +1,8 @@
 package released
 
 import (
-	"archive/tar"
-	"compress/gzip"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -15,6 +11,9 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 )
+
+// checkout is the root of the repository.
+const checkout = "../.."
 
 // currentBinary is the path of the raftarium binary that is built from this checkout.
 var currentBinary string
@@ -26,7 +25,7 @@ func TestMain(m *testing.M) {
 	dir, err := os.MkdirTemp("", "released")
 	if err == nil {
 		currentBinary = filepath.Join(dir, "raftarium")
-		err = harness.Build(context.Background(), "../..", currentBinary, harness.Raftarium)
+		err = harness.Build(context.Background(), checkout, currentBinary, harness.Raftarium)
 	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -47,42 +46,11 @@ func run(t *testing.T, args ...string) string {
 	return string(out)
 }
 
-// unpack extracts the release's sample files into a temporary directory, and returns its path.
-func (r *release) unpack(t *testing.T) string {
+func readFile(t *testing.T, path string) string {
 	t.Helper()
-	archive := r.version + ".tar.gz"
-	f, err := os.Open(filepath.Join("testdata", archive))
+	text, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer f.Close()
-	z, err := gzip.NewReader(f)
-	if err != nil {
-		t.Fatal(err)
-	}
-	dir := t.TempDir()
-	for files := tar.NewReader(z); ; {
-		h, err := files.Next()
-		if errors.Is(err, io.EOF) {
-			return dir
-		}
-		if err == nil {
-			err = extract(filepath.Join(dir, h.Name), h, files)
-		}
-		if err != nil {
-			t.Fatalf("unpacking %s: %v", archive, err)
-		}
-	}
-}
-
-// extract writes one file or directory from a tar archive.
-func extract(path string, h *tar.Header, body io.Reader) error {
-	if h.Typeflag == tar.TypeDir {
-		return os.MkdirAll(path, 0o750)
-	}
-	b, err := io.ReadAll(body)
-	if err != nil {
-		return err
-	}
-	return os.WriteFile(path, b, 0o640)
+	return string(text)
 }

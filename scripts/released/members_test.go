@@ -3,14 +3,16 @@ package released
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// The cluster starts as one server of release 0.6. It gains a current server, which then leads, and
-// another server of 0.6.
+// The cluster starts as one server of the last release. It gains a current server, which then
+// leads, and another server of the last release.
 func TestTheClientChangesTheMembersOfAReleasedCluster(t *testing.T) {
-	old := v06.program(t)
+	testenv.SkipIfShort(t)
+	old := releasedBinary(t)
 	t.Parallel()
 	c, ctx := newCluster(t, t.TempDir(), 3, 1), t.Context()
 	for i, program := range []string{old, currentBinary, old} {

@@ -1,9 +1,11 @@
 package released
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
+	"testing"
 )
 
 var (
@@ -12,8 +14,9 @@ var (
 	label  = regexp.MustCompile(`(\w+)="[^"]*"`)
 )
 
-// metrics returns the names, types and labels of Raftarium's own metrics. A metric shows its labels
-// only after it has a value, so the function first sends requests of each kind.
+// metrics returns "PROGRAM NAME TYPE" for each of Raftarium's own metrics, and "PROGRAM NAME TYPE
+// LABEL" for each of their labels. A metric shows its labels only after it has a value, so the
+// function first sends requests of each kind.
 func metrics(programs map[string]*cluster) (all []string) {
 	for program, c := range programs {
 		c.request("GET", "/v1/kv/none", "")
@@ -33,12 +36,28 @@ func metrics(programs map[string]*cluster) (all []string) {
 			}
 		}
 		for name, is := range types {
-			slices.Sort(labels[name])
-			all = append(all, strings.Join(append([]string{program, name, is},
-				slices.Compact(labels[name])...), " "))
+			metric := program + " " + name + " " + is
+			all = append(all, metric)
+			for _, label := range labels[name] {
+				all = append(all, metric+" "+label)
+			}
 		}
 	}
-	return all
+	slices.Sort(all)
+	return slices.Compact(all)
+}
+
+// checkMetricsDocumented checks that the generator of docs/metrics.md has found every metric that
+// real servers report.
+func checkMetricsDocumented(t *testing.T, metrics []string) {
+	page := readFile(t, checkout+"/docs/metrics.md")
+	for _, metric := range metrics {
+		words := strings.Fields(metric)
+		if !strings.Contains(page, fmt.Sprintf("| `%s` | %s |", words[1], words[2])) {
+			t.Errorf("docs/metrics.md lacks %s; make allServerMetrics in "+
+				"server/supervisor/metrics_reference_test.go report it", words[1])
+		}
+	}
 }
 
 // labelsIn returns the label names of a Prometheus sample, except the standard histogram label

@@ -1,7 +1,6 @@
 package released
 
 import (
-	"flag"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,66 +8,39 @@ import (
 	"testing"
 )
 
-var add = flag.Bool("add", false, "add new names to testdata/names; nothing is removed")
-
-// removedNames are listed names that were removed on purpose. The latest release's manual shows none
-// of them.
-var removedNames = []string{
-	// One function in package authz decides all access, and a token is required by default.
-	"Guard.Accepts func(string) bool",
-	"Guard.Near func(*http.Request) bool",
-	"Guard.RequireToken bool",
-	"Guard.Trusted func(*http.Request) bool",
-}
-
-// checkNames compares names with the list in a file under testdata/names, which records the names
-// that users may rely on. what describes the names in error messages.
-func checkNames(t *testing.T, file, what string, names []string) {
+// checkNames checks that names includes every line of a file in testdata/names. Those files list
+// names that the last release's manual shows. Any other name may be added or removed.
+func checkNames(t *testing.T, file string, names []string) {
 	t.Helper()
 	path := filepath.Join("testdata", "names", file)
-	text, err := os.ReadFile(path)
-	if err != nil && !*add {
-		t.Fatal(err)
-	}
-	released := strings.FieldsFunc(string(text), func(r rune) bool { return r == '\n' })
-	names = slices.Compact(slices.Sorted(slices.Values(names)))
-	for _, name := range released {
-		if !slices.Contains(names, name) && !slices.Contains(removedNames, name) {
-			t.Errorf("%s: %q is gone, or has another type. Programs of users rely on it, and "+
-				"docs/compatibility.md promises that it stays: bring it back, beside what is new.",
-				what, name)
-		}
-	}
-	for _, name := range names {
-		if !slices.Contains(released, name) && !*add {
-			t.Errorf("%s: %q is new. From its first release on it has to stay (see "+
-				"docs/compatibility.md). If you are sure of the name, add it with: "+
-				"go test ./scripts/released -run NamesOf -args -add", what, name)
-		}
-	}
-	if *add {
-		all := slices.Concat(released, names)
-		slices.Sort(all)
-		all = slices.Compact(all)
-		if err := os.WriteFile(path, []byte(strings.Join(all, "\n")+"\n"), 0o644); err != nil {
-			t.Fatal(err)
+	for line := range strings.Lines(readFile(t, path)) {
+		name := strings.TrimSpace(line)
+		if !strings.HasPrefix(name, "#") && !slices.Contains(names, name) {
+			t.Errorf("%q is missing or has changed, but release %s relies on it or documents it. "+
+				"Restore it, or add an upgrade step to CHANGELOG.md and update %s.",
+				name, lastVersion, path)
 		}
 	}
 }
 
-// TestNamesOfTheServersStay checks the routes, metrics, headers and JSON fields of a 'raftarium
-// serve' cluster and of a 'raftarium run' cluster.
-func TestNamesOfTheServersStay(t *testing.T) {
+// TestDocumentedNamesOfTheServersWork checks the routes, metrics, headers and JSON fields of a
+// 'raftarium serve' cluster and of a 'raftarium run' cluster.
+func TestDocumentedNamesOfTheServersWork(t *testing.T) {
 	programs := map[string]*cluster{"serve": servers(t, currentBinary), "run": local(t, currentBinary)}
 	t.Run("routes", func(t *testing.T) {
 		found := routes(t, programs)
-		checkNames(t, "routes.txt", "routes", found)
+		checkNames(t, "routes.txt", found)
 		checkRoutesDocumented(t, found)
+		checkClientRoutesForwarded(t, found)
 	})
-	t.Run("headers", func(t *testing.T) { checkNames(t, "headers.txt", "HTTP headers", headers(t)) })
-	t.Run("metrics", func(t *testing.T) { checkNames(t, "metrics.txt", "metrics", metrics(programs)) })
+	t.Run("headers", func(t *testing.T) { checkNames(t, "headers.txt", headers(t)) })
+	t.Run("metrics", func(t *testing.T) {
+		found := metrics(programs)
+		checkNames(t, "metrics.txt", found)
+		checkMetricsDocumented(t, found)
+	})
 	t.Run("json", func(t *testing.T) {
-		checkNames(t, "json.txt", "JSON fields", fields())
+		checkNames(t, "json.txt", fields())
 		checkResponseTypes(t, programs["serve"])
 	})
 }

@@ -14,9 +14,9 @@ import (
 	"github.com/raftarium/raftarium/viz/panel"
 )
 
-// TestNamesOfThePageStay loads the page's JavaScript modules in Node.js, and checks the names in
-// the page's API and its URL parameters.
-func TestNamesOfThePageStay(t *testing.T) {
+// TestDocumentedNamesOfTheWebUIWork loads the web UI's JavaScript modules in Node.js, and checks
+// the names in its API and its URL parameters.
+func TestDocumentedNamesOfTheWebUIWork(t *testing.T) {
 	t.Parallel()
 	node := testenv.Node(t)
 	dir := t.TempDir()
@@ -42,6 +42,6 @@ func TestNamesOfThePageStay(t *testing.T) {
 	if err := json.Unmarshal(out, &names); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	checkNames(t, "page-api.txt", "the page's API", names.API)
-	checkNames(t, "addresses.txt", "keys of the page's addresses", names.Addresses)
+	checkNames(t, "page-api.txt", names.API)
+	checkNames(t, "addresses.txt", names.Addresses)
 }

@@ -11,7 +11,7 @@ import (
 // The Debian package's upgrade sets RAFTARIUM_ALLOW_PLAINTEXT, and a downgrade leaves it in place.
 func TestRelease012IgnoresTheVariableThatAllowsPlaintext(t *testing.T) {
 	t.Parallel()
-	old := v012.program(t)
+	old := releasedBinary(t)
 	c := newCluster(t, t.TempDir(), 1, 1)
 	server, data := c.servers[0], filepath.Join(c.dir, "data")
 	credential := filepath.Join(c.dir, "credential")

@@ -143,6 +143,21 @@ func checkRoutesDocumented(t *testing.T, routes []string) {
 	}
 }
 
+// checkClientRoutesForwarded checks that 'raftarium run' accepts the routes that a server has for
+// its clients.
+func checkClientRoutesForwarded(t *testing.T, routes []string) {
+	source := readFile(t, checkout+"/server/internal/node/api/routes.go")
+	found := regexp.MustCompile(`client\("([A-Z]+ /v1/[^"]+)",`).FindAllStringSubmatch(source, -1)
+	if len(found) == 0 {
+		t.Fatal("found no client route in server/internal/node/api/routes.go")
+	}
+	for _, m := range found {
+		if !slices.Contains(routes, "run "+m[1]) {
+			t.Errorf("'raftarium run' lacks %s; forward it in server/supervisor/front.go", m[1])
+		}
+	}
+}
+
 // headers returns the names of Raftarium's own HTTP headers, which it finds in the source code.
 func headers(t *testing.T) (all []string) {
 	own := regexp.MustCompile(`^(X-)?Raftarium-\w+$`)

@@ -72,10 +72,10 @@ func (c *cluster) await(what string, holds func() bool) {
 // upgradeRecorded upgrades a cluster from 0.12 and downgrades it again, and checks that no server
 // sends the secret. Each server is upgraded with a file addresses that lacks proofField.
 func upgradeRecorded(t *testing.T) {
-	old := v012.program(t)
+	old := releasedBinary(t)
 	t.Parallel()
 	c, network := newRecordedCluster(t)
-	c.upgradeAndDowngrade(old, "orders", 24*time.Hour, func(id int, program string) {
+	c.upgradeAndDowngrade(old, "orders", func(id int, program string) {
 		for via := 1; via <= 3; via++ { // the followers forward this write
 			c.do(via, "PUT", "/v1/kv/x", "1")
 		}
@@ -102,7 +102,7 @@ func upgradeRecorded(t *testing.T) {
 // Real peers always offer a challenge, so only an impostor shows whether a server would fall back
 // to the plain secret.
 func TestAnImpostorDoesNotGetTheSecretAfterAnUpgradeOrADowngrade(t *testing.T) {
-	old := v012.program(t)
+	old := releasedBinary(t)
 	t.Parallel()
 	c := newCluster(t, t.TempDir(), 3, 3)
 	c.startAll(old)

@@ -8,61 +8,28 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/server/client"
 )
 
-// This test performs a rolling upgrade of three servers from a release to the current version, and
-// then a rolling downgrade, while a client writes. Each version is leader at some point. With
-// TTLs, a lock is held and a watch is open throughout.
+// This test performs a rolling upgrade of three servers from the last release to the current
+// version, and then a rolling downgrade, while a client writes. Each version is leader at some
+// point. A lock is held and a watch is open throughout.
 func TestServersAreUpgradedOneByOne(t *testing.T) {
-	t.Run("0.2", func(t *testing.T) { upgrade(t, v02, "", 0) })
-	t.Run("0.2 with a second group", func(t *testing.T) { upgrade(t, v02, "orders", 0) })
-	t.Run("0.3", func(t *testing.T) { upgrade(t, v03, "", 0) })
-	t.Run("0.3 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v03, "orders", 24*time.Hour)
+	t.Run("first group", func(t *testing.T) {
+		testenv.SkipIfShort(t)
+		old := releasedBinary(t)
+		t.Parallel()
+		c := newCluster(t, t.TempDir(), 3, 3)
+		c.upgradeAndDowngrade(old, "", func(id int, _ string) { c.stop(id) })
 	})
-	t.Run("0.4", func(t *testing.T) { upgrade(t, v04, "", 0) })
-	t.Run("0.4 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v04, "orders", 24*time.Hour)
-	})
-	t.Run("0.5 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v05, "orders", 24*time.Hour)
-	})
-	t.Run("0.6 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v06, "orders", 24*time.Hour)
-	})
-	t.Run("0.7 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v07, "orders", 24*time.Hour)
-	})
-	t.Run("0.8 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v08, "orders", 24*time.Hour)
-	})
-	t.Run("0.9 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v09, "orders", 24*time.Hour)
-	})
-	t.Run("0.10 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v010, "orders", 24*time.Hour)
-	})
-	t.Run("0.11 with TTLs in a second group", func(t *testing.T) {
-		upgrade(t, v011, "orders", 24*time.Hour)
-	})
-	t.Run("0.12 with TTLs in a second group", upgradeRecorded)
+	t.Run("second group", upgradeRecorded)
 }
 
-// upgrade upgrades a cluster from a release and downgrades it again. The client writes to the named
-// Raft group, or to the first group if the name is empty. Its keys have the given TTL, unless that
-// is 0.
-func upgrade(t *testing.T, from *release, group string, ttl time.Duration) {
-	old := from.program(t)
-	t.Parallel()
-	c := newCluster(t, t.TempDir(), 3, 3)
-	c.upgradeAndDowngrade(old, group, ttl, func(id int, _ string) { c.stop(id) })
-}
-
-// upgradeAndDowngrade implements upgrade for a cluster that has not been started. old is the binary
-// of the release. stop must stop a server, which is then restarted with the given program.
-func (c *cluster) upgradeAndDowngrade(old, group string, ttl time.Duration,
-	stop func(id int, program string)) {
+// upgradeAndDowngrade starts the cluster with the binary old, upgrades it and downgrades it again.
+// The client writes keys with a TTL to the named Raft group, or to the first group if the name is
+// empty. stop must stop a server, which is then restarted with the given program.
+func (c *cluster) upgradeAndDowngrade(old, group string, stop func(id int, program string)) {
 	t := c.t
 	keys := "/v1/kv/"
 	if group != "" {
@@ -78,16 +45,14 @@ func (c *cluster) upgradeAndDowngrade(old, group string, ttl time.Duration,
 		t.Fatal(err)
 	}
 	defer cl.Close()
-	var held *heldThroughout
-	if ttl > 0 {
-		held = holdAndWatch(t, cl)
-	}
+	held := holdAndWatch(t, cl)
 	var written atomic.Int64
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() {
 		for i := 1; ctx.Err() == nil; i++ {
-			if err := put(cl, fmt.Sprintf("key%d", i), fmt.Append(nil, i), ttl); err != nil {
+			_, err := cl.PutTTL(t.Context(), fmt.Sprint("key", i), fmt.Append(nil, i), 24*time.Hour)
+			if err != nil {
 				done <- fmt.Errorf("write %d: %w", i, err)
 				return
 			}
@@ -98,9 +63,7 @@ func (c *cluster) upgradeAndDowngrade(old, group string, ttl time.Duration,
 	replace := func(id int, program string) {
 		stop(id, program)
 		before := written.Load()
-		if held != nil {
-			c.hasTTL(id%3+1, keys+"lock", true) // renews the lock while a member is down
-		}
+		c.hasTTL(id%3+1, keys+"lock", true) // renews the lock while a member is down
 		c.start(program, id)
 		// The restarted server has caught up once it can serve a key that was written while it was
 		// down.
@@ -118,28 +81,16 @@ func (c *cluster) upgradeAndDowngrade(old, group string, ttl time.Duration,
 	if err := <-done; err != nil {
 		t.Fatal(err)
 	}
-	if held != nil {
-		held.check(t, written.Load())
-	}
+	held.check(t, written.Load())
 	for i := int64(1); i <= written.Load(); i++ {
 		got := c.do(int(i%3)+1, "GET", fmt.Sprintf("%skey%d", keys, i), "")
 		if got != fmt.Sprint(i) {
 			t.Fatalf("key%d is %q after the upgrade", i, got)
 		}
-		if ttl > 0 && i%20 == 1 { // at least 20 keys were written between two restarts
+		if i%20 == 1 { // at least 20 keys were written between two restarts
 			c.hasTTL(int(i%3)+1, fmt.Sprintf("%skey%d", keys, i), true)
 		}
 	}
-}
-
-// put writes a key with a TTL, or without one if ttl is 0.
-func put(cl *client.Client, key string, value []byte, ttl time.Duration) (err error) {
-	if ttl > 0 {
-		_, err = cl.PutTTL(context.Background(), key, value, ttl)
-	} else {
-		_, err = cl.Put(context.Background(), key, value)
-	}
-	return err
 }
 
 // heldThroughout is a lock and a watch that must survive an upgrade.

@@ -1,12 +1,8 @@
 package tidy
 
 const (
-	releasedNames = "scripts/released/testdata/names/"
-	recordName    = "record its name: go test ./scripts/released -run NamesOf -args -add"
-	rewriteCLI    = "run: go test ./server/cmd/raftarium -args -rewrite"
-	formatTable   = "scripts/released/FORMATS.md"
-	commandLine   = "server/cmd/raftarium/*.go"
-	promisedFlags = "server/cmd/raftarium/testdata/promises.txt"
+	formatTable = "scripts/released/FORMATS.md"
+	commandLine = "server/cmd/raftarium/*.go"
 )
 
 // formatRow returns the step that lists a new numbered format, such as a command, in formatTable.
@@ -38,9 +34,6 @@ var recipes = []recipe{
 	{"the command", "raft/trace/command.go", `Command\w+: +\{"(\w+)"`, []step{
 		{files: "docs/page-api.md", want: "(?m)^\\| [^|]*`NAME`", except: []string{"stop", "message"},
 			do: "add it to the table of do() in docs/page-api.md"},
-		{files: releasedNames + "page-api.txt", want: `do\(\) NAME\n`, except: []string{"stop"},
-			do: "when the page can send it, record its name: " +
-				"go test ./scripts/released -run NamesOfThePage -args -add"},
 	}},
 
 	{"the event", "raft/trace/*.go", `(?m)^\s*Kind(\w+) +Kind = (\d+)`, []step{
@@ -62,38 +55,12 @@ var recipes = []recipe{
 			except: []string{"NoteOther"}, do: formatRow("note", 46).do},
 	}},
 
-	{"the JSON field", "server/wire/*.go", "`json:\"(\\w+)", []step{
-		{files: releasedNames + "json.txt", want: `\.NAME\b`,
-			do: "add it to wireAdditions in scripts/released/api_test.go, and to docs/http-api.md; " +
-				"then run: go test ./scripts/released -run 'NamesOf|ExportedNames' -args -add"},
-	}},
-
 	{"the route", "server/internal/node/api/routes.go", `"([A-Z]+ /v1/[^"]+)",`, []step{
 		{files: "docs/http-api.md", want: "`NAME`", do: "add its row to docs/http-api.md"},
-		{files: releasedNames + "routes.txt", want: `serve NAME\n`, do: recordName},
 	}},
-	{"the client route", "server/internal/node/api/routes.go", `client\("([A-Z]+ /v1/[^"]+)",`, []step{
-		{files: releasedNames + "routes.txt", want: `run NAME\n`,
-			do: "forward it in server/supervisor/front.go, and then " + recordName},
-	}},
-
-	{"the metric", "server/internal/node/metrics/*.go",
-		`(?:(?:counters|histogram|[gG]auges?)\(|Name: |\t\{)"([a-z_]+)",`, []step{
-			{files: releasedNames + "metrics.txt", want: `serve raftarium_NAME `,
-				except: []string{"slow_round_trip_seconds"}, // a healthy cluster does not report it
-				do:     recordName},
-		}},
 
 	{"the function", commandLine, `(?m)^func (\w+Command)\(\) \*cobra\.Command`, []step{
 		usedTwice(commandLine, "add it to a command group in server/cmd/raftarium/main.go"),
-	}},
-	{"the subcommand", commandLine, `Use: +"([a-z-]+)`, []step{
-		{files: promisedFlags, want: `NAME\n`, do: rewriteCLI},
-	}},
-	{"the flag", commandLine, `VarP?\([^"\n]*, "([a-z-]+)",`, []step{
-		{files: promisedFlags, want: `--NAME\s`,
-			except: []string{"with-parent", "new", "cut"}, // hidden
-			do:     rewriteCLI + " (list a hidden flag in scripts/tidy/recipe_steps_test.go)"},
 	}},
 
 	{"the product", "server/internal/foreign/*/*.go",

@@ -61,26 +61,6 @@ func TestTheReferenceOfMetricsIsCurrent(t *testing.T) {
 	}
 }
 
-// The tests of scripts/released compare metrics.txt with the metrics of real servers.
-func TestTheReferenceHasEveryMetricOfRealServers(t *testing.T) {
-	recorded, err := os.ReadFile("../../scripts/released/testdata/names/metrics.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
-	page, err := os.ReadFile(metricsPage)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	for line := range strings.Lines(string(recorded)) {
-		fields := strings.Fields(line) // the command, the name, the type and the labels
-		row := fmt.Sprintf("| `%s` | %s |", fields[1], fields[2])
-		if !strings.Contains(string(page), row) {
-			t.Errorf("%s lacks %s; make allServerMetrics report it", metricsPage, fields[1])
-		}
-	}
-}
-
 // allServerMetrics returns a scrape in which every metric of a server has a sample, including those
 // that a real server reports only under some conditions.
 func allServerMetrics(t *testing.T) string {

@@ -23,9 +23,8 @@ func TestEveryFieldOfAFrameIsEncodedAndDecoded(t *testing.T) {
 			want := v.Interface().(wire.Body)
 			_, got, err := wire.Decode(wire.Append(nil, 1, want))
 			if err != nil || !reflect.DeepEqual(got, want) {
-				t.Errorf("%s is lost on the wire (%v): append it in server/wire/form.go, read it in "+
-					"Decode in server/wire/frame.go, and add it to wireAdditions in "+
-					"scripts/released/api_test.go", path, err)
+				t.Errorf("%s is lost on the wire (%v): append it in server/wire/form.go, and read it "+
+					"in Decode in server/wire/frame.go", path, err)
 			}
 		})
 	}

@@ -19,8 +19,8 @@ import (
 const module = "github.com/raftarium/raftarium"
 
 var (
-	// checkOnly matches the packages that 'make test' leaves to 'make check'. They test earlier
-	// releases, installation, deployment files and the Windows build.
+	// checkOnly matches the packages that 'make test' leaves to 'make check'. They test
+	// compatibility, installation, deployment files and the Windows build.
 	checkOnly = regexp.MustCompile(`/scripts/(deploy|install|released?|internal/wine)$`)
 	// notQuick matches the packages that 'make quick' also leaves out, because their tests build
 	// programs or run clusters in real time.
@@ -79,7 +79,7 @@ var suites = map[string]func(*plan) error{
 		}), p.addOtherModules())
 	},
 	"released": func(p *plan) error {
-		// With -short, the tests build and run only the latest release.
+		// With -short, the tests open all samples, but run only a part of the upgrades and programs.
 		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short", "-run=."}
 		return p.addMainModule(isReleased)
 	},

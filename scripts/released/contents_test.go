@@ -3,47 +3,49 @@ package released
 import (
 	"fmt"
 	"net/http"
-	"path/filepath"
-	"reflect"
 	"slices"
 	"strings"
-	"testing"
+
+	"github.com/raftarium/raftarium/server/client"
 )
 
-// This file tests the samples of release 0.3, which added TTLs, retry guards, watches and backups
-// of several groups.
+// This file checks the keys, ledgers and sessions in the sample directories and backups.
 
+// orders is the prefix of the routes of the Raft group "orders".
 const orders = "/v1/groups/orders"
 
-func TestDataDirectoriesWithTTLsOpenWhole(t *testing.T) {
-	t.Parallel()
-	dir := v03.unpack(t)
-	c := newCluster(t, filepath.Join(dir, "ttl"), 3, 3)
-	c.startAll(currentBinary)
-	var want []watchLine
-	for text := range strings.Lines(readFile(t, filepath.Join(dir, "watch.ndjson"))) {
-		if line := parseWatchLine(t, text); len(line.Changes) > 0 {
-			want = append(want, line)
-		}
+// hasFirstGroup checks that a server has exactly the keys that releases 0.2 and 0.4 wrote to the
+// first Raft group.
+func (c *cluster) hasFirstGroup(id int) {
+	c.t.Helper()
+	const want = `{"keys":[{"key":"colour","value":"blue"},{"key":"jobs/1","value":"done"},` +
+		`{"key":"jobs/2","value":"new"},{"key":"owner","value":"bob"}]}`
+	if got := strings.TrimSpace(c.do(id, "GET", "/v1/kv", "")); got != want {
+		c.t.Errorf("the keys at S%d are %s, want %s", id, got, want)
 	}
-	last := want[len(want)-1].Index
-	for id := 1; id <= 3; id++ {
-		c.hasAllGroupsWithTTLs(id)
-		got := c.watch(id, "/v1", func(line watchLine) bool { return line.Index >= last })
-		if !reflect.DeepEqual(got, want) {
-			t.Errorf("a watch at S%d returns %+v, but 0.3 sent %+v", id, got, want)
-		}
-	}
-	c.do(2, "PUT", orders+"/kv/new?ttl=1h", "written by this version")
 }
 
-func TestBackupsWithTTLsAreRestored(t *testing.T) {
-	t.Parallel()
-	dir := v03.unpack(t)
-	all := restore(t, filepath.Join(dir, "all.backup.gz"), "kv")
-	single := restore(t, filepath.Join(dir, "orders.backup"), "kv")
-	all.hasAllGroupsWithTTLs(1)
-	single.hasOrdersWithTTLs(1, "/v1")
+// hasLedger checks that a server has the ledger entries that releases 0.2 to 0.4 appended, at
+// their original indexes.
+func (c *cluster) hasLedger(id int, prefix string) {
+	c.t.Helper()
+	for i := range 20 {
+		path, want := fmt.Sprintf("%s/ledger/%d", prefix, i+2), fmt.Sprintf("body %d", i)
+		if got := c.do(id, "GET", path, ""); got != want {
+			c.t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
+		}
+	}
+}
+
+// hasLastValues checks the 50 keys to which every release made its 10,000 writes.
+func (c *cluster) hasLastValues(id int, prefix string) {
+	c.t.Helper()
+	for i := range 50 {
+		path, want := fmt.Sprintf("%s/kv/key%d", prefix, i), fmt.Sprintf("last %d", i)
+		if got := c.do(id, "GET", path, ""); got != want {
+			c.t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
+		}
+	}
 }
 
 // hasAllGroupsWithTTLs checks that a server has what release 0.3 wrote to its three groups.
@@ -78,6 +80,43 @@ func (c *cluster) hasOrdersWithTTLs(id int, prefix string) {
 	c.hasTTL(id, prefix+"/kv/key0", false)
 }
 
+// hasBackupOfRelease012 checks that every server has the keys, the lock and the ledger of that
+// release's backup. It releases the lock, and checks the fencing token of the next holder.
+func (c *cluster) hasBackupOfRelease012() {
+	c.t.Helper()
+	const (
+		lockKey      = "jobs/report"
+		lockPath     = "/v1/kv/" + lockKey
+		holder       = "a07de4ef-6a94-42f1-afc4-e9a175caf5f8 host=vm pid=18407"
+		holdersToken = 9
+	)
+	for id := 1; id <= len(c.servers); id++ {
+		if got := c.do(id, "GET", lockPath, ""); got != holder {
+			c.t.Errorf("the lock at S%d is held by %q, want %q", id, got, holder)
+		}
+		c.hasTTL(id, lockPath, true)
+		c.hasLedger(id, "/v1/groups/log")
+	}
+
+	c.do(1, "DELETE", lockPath, "")
+	for id := 1; id <= len(c.servers); id++ {
+		c.hasFirstGroup(id)
+	}
+
+	cl, err := client.New(c.addresses, client.Options{})
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	defer cl.Close()
+	lock, err := cl.Lock(c.t.Context(), lockKey, waitTimeout)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	if lock.Token() <= holdersToken {
+		c.t.Errorf("the next fencing token is %d, want more than %d", lock.Token(), holdersToken)
+	}
+}
+
 // remembersSession retries a write that a release applied at index, and later overwrote. The
 // server must return that index, and must not apply the write again.
 func (c *cluster) remembersSession(id int, prefix, index string) {
@@ -104,31 +143,5 @@ func (c *cluster) hasTTL(id int, path string, want bool) {
 	r := c.api.Do("PATCH", "http://"+c.addresses[id-1]+path, "", "Authorization", "Bearer "+c.token)
 	if r.Status != status {
 		c.t.Errorf("renewing %s at S%d: %d %s, want %d", path, id, r.Status, r.Body, status)
-	}
-}
-
-// hasLastValues checks the 50 keys to which every release made its 10,000 writes.
-func (c *cluster) hasLastValues(id int, prefix string) {
-	c.t.Helper()
-	for i := range 50 {
-		path, want := fmt.Sprintf("%s/kv/key%d", prefix, i), fmt.Sprintf("last %d", i)
-		if got := c.do(id, "GET", path, ""); got != want {
-			c.t.Errorf("%s at S%d is %q, want %q", path, id, got, want)
-		}
-	}
-}
-
-// A server of release 0.3 rejects a query for TTLs. The commands must still print the keys.
-func TestJSONOutputWorksWithAServerThatDoesNotReportTTLs(t *testing.T) {
-	old := v03.program(t)
-	t.Parallel()
-	c := newCluster(t, t.TempDir(), 1, 1)
-	c.start(old, 1)
-	c.do(1, "PUT", "/v1/kv/lock?ttl=1h", "held")
-	for _, command := range []string{"get lock", "list --values"} {
-		out := run(t, append(strings.Fields(command), "--json", "--endpoints", c.addresses[0])...)
-		if !strings.Contains(out, `"held"`) || !strings.Contains(out, "does not report TTLs") {
-			t.Errorf("%s prints %s", command, out)
-		}
 	}
 }
