@@ -1,6 +1,6 @@
 package raft
 
-import "github.com/raftarium/raftarium/raft/say"
+import "fmt"
 
 // Broken is what the core panics with when something is so that cannot be: a broken invariant,
 // never something that came from outside. The host catches it, stops this node and shows it.
@@ -10,7 +10,7 @@ type Broken struct {
 }
 
 // Error gives the broken invariant in words.
-func (b Broken) Error() string { return say.Textf("%v is broken: %s", b.Node, b.What) }
+func (b Broken) Error() string { return fmt.Sprintf("%v is broken: %s", b.Node, b.What) }
 
 // must panics with Broken unless the invariant holds. Its arguments are allocated in any case: what
 // each step tests calls broken itself.
@@ -22,5 +22,5 @@ func (n *Node) must(holds bool, format string, args ...any) {
 
 // broken panics with Broken.
 func (n *Node) broken(format string, args ...any) {
-	panic(Broken{Node: n.cfg.ID, What: say.Textf(format, args...)})
+	panic(Broken{Node: n.cfg.ID, What: fmt.Sprintf(format, args...)})
 }

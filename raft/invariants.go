@@ -1,6 +1,6 @@
 package raft
 
-import "github.com/raftarium/raftarium/raft/say"
+import "fmt"
 
 // checkPeers panics with Broken if a leader's progress for any member violates an invariant. Step
 // calls it if Config.SelfCheck is set, as it is in simulations.
@@ -26,7 +26,7 @@ func (n *Node) violatedInvariant(p *progress) string {
 	last, k := n.log.lastIndex(), len(p.inflight)
 	switch {
 	case p.match >= p.next || p.next > last+1:
-		return say.Textf("the log ends at %d", last)
+		return fmt.Sprintf("the log ends at %d", last)
 	case (p.voter || p.outgoing) && !p.member:
 		return "it votes and is no member"
 	case p.id == n.cfg.ID:
@@ -38,13 +38,13 @@ func (n *Node) violatedInvariant(p *progress) string {
 	case p.state == Replicate && p.room == roomForNone:
 		return "it has no room, and would get entries"
 	case p.state == Replicate && k > 0 && p.inflight[k-1].last != p.next-1:
-		return say.Textf("the last append in flight ends at %d", p.inflight[k-1].last)
+		return fmt.Sprintf("the last append in flight ends at %d", p.inflight[k-1].last)
 	case p.state == Replicate && k > 0 && p.inflight[0].last <= p.match:
-		return say.Textf("the append in flight to %d is acknowledged", p.inflight[0].last)
+		return fmt.Sprintf("the append in flight to %d is acknowledged", p.inflight[0].last)
 	case p.state == Probe && p.wait == waitLate:
 		return "a heartbeat ends each probe"
 	case p.state == Snapshot && p.offset > p.snapshot.Size:
-		return say.Textf("the snapshot has %d bytes, and %d were sent", p.snapshot.Size, p.offset)
+		return fmt.Sprintf("the snapshot has %d bytes, and %d were sent", p.snapshot.Size, p.offset)
 	case p.short && !p.remind && p.acked > p.match:
 		return "it seems to have lost what it had acknowledged, and is not asked"
 	}

@@ -2,9 +2,8 @@ package raft
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Configuration says who takes part in a group (section 6, thesis 4).
@@ -83,17 +82,17 @@ func (p Packed) Unpack() (c Configuration, err error) {
 	}
 	switch {
 	case len(b) > 0:
-		return Configuration{}, say.Errorf("%d extra bytes after the configuration", len(b))
+		return Configuration{}, fmt.Errorf("%d extra bytes after the configuration", len(b))
 	case len(c.Voters) == 0:
-		return Configuration{}, say.Errorf("the configuration has no voters")
+		return Configuration{}, fmt.Errorf("the configuration has no voters")
 	}
 	for _, id := range c.Learners {
 		if slices.Contains(c.Voters, id) {
-			return Configuration{}, say.Errorf("%v is both a voter and a learner", id)
+			return Configuration{}, fmt.Errorf("%v is both a voter and a learner", id)
 		}
 	}
 	if c.Pack() != p { // a number can be written at greater length
-		return Configuration{}, say.Errorf("the configuration is not encoded as Pack does it")
+		return Configuration{}, fmt.Errorf("the configuration is not encoded as Pack does it")
 	}
 	return c, nil
 }
@@ -101,14 +100,14 @@ func (p Packed) Unpack() (c Configuration, err error) {
 func unpackIDs(b []byte) (ids []NodeID, rest []byte, err error) {
 	count, k := binary.Uvarint(b)
 	if k <= 0 || count > MaxMembers {
-		return nil, nil, say.Errorf("cannot read the number of servers in the configuration")
+		return nil, nil, fmt.Errorf("cannot read the number of servers in the configuration")
 	}
 	b = b[k:]
 	for range count {
 		id, k := binary.Uvarint(b)
 		if k <= 0 || id == 0 || id >= uint64(FirstOutsider) ||
 			len(ids) > 0 && NodeID(id) <= ids[len(ids)-1] {
-			return nil, nil, say.Errorf("the servers in the configuration are not sorted IDs")
+			return nil, nil, fmt.Errorf("the servers in the configuration are not sorted IDs")
 		}
 		ids, b = append(ids, NodeID(id)), b[k:]
 	}

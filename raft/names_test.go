@@ -74,12 +74,6 @@ func TestWords(t *testing.T) {
 			t.Errorf("%#v is called %q, not %q", test.value, got, test.want)
 		}
 	}
-	for _, n := range []interface{ Uint64() uint64 }{raft.NodeID(7), raft.Term(7), raft.Index(7),
-		raft.WriteID(7)} {
-		if n.Uint64() != 7 {
-			t.Errorf("%T 7 is %d", n, n.Uint64())
-		}
-	}
 }
 
 // Bodies say of what kind they are.

@@ -1,10 +1,10 @@
 package raft
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft/rng"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Node is one Raft server. It is made by New, moved by Step and read by Status; it does nothing by
@@ -155,7 +155,7 @@ func New(cfg Config, image Image) (*Node, error) {
 		return nil, err
 	}
 	if err := image.validate(); err != nil {
-		return nil, say.Errorf("raft: restoring %v: %w", cfg.ID, err)
+		return nil, fmt.Errorf("raft: restoring %v: %w", cfg.ID, err)
 	}
 	cfg = cfg.WithFixes()
 	cfg.Members, cfg.Adaptive = slices.Clone(cfg.Members), cfg.Adaptive && cfg.PreVote
@@ -175,7 +175,7 @@ func New(cfg Config, image Image) (*Node, error) {
 	n.startLast, n.commit = n.log.lastIndex(), n.rules.CommitAtStart(image.Snapshot.Index)
 	n.readSeq = n.rules.FirstQuestion(cfg.Boot)
 	if err := n.restoreConfigs(&image); err != nil {
-		return nil, say.Errorf("raft: restoring %v: %w", cfg.ID, err)
+		return nil, fmt.Errorf("raft: restoring %v: %w", cfg.ID, err)
 	}
 	n.role = n.restingRole()
 	return n, nil
@@ -183,27 +183,27 @@ func New(cfg Config, image Image) (*Node, error) {
 
 func (im *Image) validate() error {
 	if s := im.Snapshot; s.Index < im.Base.Index {
-		return say.Errorf("the log begins after index %d, but no snapshot reaches that far "+
+		return fmt.Errorf("the log begins after index %d, but no snapshot reaches that far "+
 			"(newest: %d)", im.Base.Index, s.Index)
 	}
 	m := im.Base
 	for i, e := range im.Entries {
 		if e.Index != m.Index+1 || e.Term < m.Term {
-			return say.Errorf("entry %d of the log has index %d and term %d, but follows index "+
+			return fmt.Errorf("entry %d of the log has index %d and term %d, but follows index "+
 				"%d and term %d",
 				i, e.Index, e.Term, m.Index, m.Term)
 		}
 		if e.Away > 0 && (e.Kind == EntryConfig || len(im.Digests) != len(im.Entries)) {
-			return say.Errorf("entry %d of the log has neither its body nor a digest", i)
+			return fmt.Errorf("entry %d of the log has neither its body nor a digest", i)
 		}
 		m = Mark{Index: e.Index, Term: e.Term}
 	}
 	if m.Index < im.Snapshot.Index {
-		return say.Errorf("the log ends at %d, before the snapshot at %d", m.Index,
+		return fmt.Errorf("the log ends at %d, before the snapshot at %d", m.Index,
 			im.Snapshot.Index)
 	}
 	if m.Term > im.Term || im.Snapshot.Term > im.Term {
-		return say.Errorf("the log ends in term %d, above the saved term %d", m.Term, im.Term)
+		return fmt.Errorf("the log ends in term %d, above the saved term %d", m.Term, im.Term)
 	}
 	return nil
 }

@@ -1,6 +1,6 @@
 package raft
 
-import "github.com/raftarium/raftarium/raft/say"
+import "fmt"
 
 // Timers holds the settings that a simulation may change while a node runs.
 type Timers struct {
@@ -32,7 +32,7 @@ func (n *Node) SetTimers(now Time, t Timers) (left Time, err error) {
 		return 0, err
 	}
 	if cfg.LeaseReads && cfg.ElectionMin != n.cfg.ElectionMin {
-		return 0, say.Errorf("raft: ElectionMin cannot change while LeaseReads is on")
+		return 0, fmt.Errorf("raft: ElectionMin cannot change while LeaseReads is on")
 	}
 	requested := n.electionAt == n.requestedAt
 	n.cfg, n.manualElections = cfg, t.ManualElections

@@ -3,10 +3,10 @@ package sequencesvg
 // This file draws a diagram as a standalone SVG file, with a title and a key (a legend).
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -51,12 +51,12 @@ func (g *drawing) title() string {
 		for _, n := range g.d.Rows[row].Notes {
 			switch name := g.d.Lifeline(n.Lifeline).Name; n.Emphasis {
 			case sequence.NewLeader:
-				subjects = append(subjects, say.Textf("Raft: %s is elected", name))
+				subjects = append(subjects, fmt.Sprintf("Raft: %s is elected", name))
 			case sequence.SnapshotInstalled:
-				subjects = append(subjects, say.Textf("Raft: %s installs a snapshot", name))
+				subjects = append(subjects, fmt.Sprintf("Raft: %s installs a snapshot", name))
 			case sequence.EntriesReplaced:
 				subjects = append(subjects,
-					say.Textf("Raft: %s deletes entries from its log", name))
+					fmt.Sprintf("Raft: %s deletes entries from its log", name))
 			}
 		}
 	}
@@ -66,7 +66,7 @@ func (g *drawing) title() string {
 	} else if len(subjects) != 1 {
 		subjects = []string{"Raft messages"}
 	}
-	return say.Textf("%s (%s to %s)", subjects[0], sequence.Moment(g.d.Start),
+	return fmt.Sprintf("%s (%s to %s)", subjects[0], sequence.Moment(g.d.Start),
 		sequence.Moment(g.d.End))
 }
 

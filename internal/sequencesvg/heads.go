@@ -4,12 +4,12 @@ package sequencesvg
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -105,7 +105,7 @@ func (g *drawing) presentLines(l *sequence.Lifeline, maxLines int) []textLine {
 		lines = both // which leaves a line for the term
 	}
 	if status.Term > 0 {
-		lines = append(lines, g.clip(g.plain(say.Textf("term %d", status.Term)), width))
+		lines = append(lines, g.clip(g.plain(fmt.Sprintf("term %d", status.Term)), width))
 	}
 	return lines[:min(len(lines), maxLines)]
 }
@@ -136,9 +136,9 @@ func (g *drawing) historyLines(l *sequence.Lifeline) []textLine {
 		runs = append(runs, role...)
 	}
 
-	term := g.quiet(say.Textf("term %d", first.Term))
+	term := g.quiet(fmt.Sprintf("term %d", first.Term))
 	if lastTerm != first.Term {
-		term = g.quiet(say.Textf("term %d → %d", first.Term, lastTerm))
+		term = g.quiet(fmt.Sprintf("term %d → %d", first.Term, lastTerm))
 	}
 	if first.Term == 0 || g.runsWidth(term) > width {
 		term = nil
@@ -163,7 +163,7 @@ func (g *drawing) logLine(n *trace.NodeState, width int) []textLine {
 	var runs []run
 	if base.Index > 0 && first == base.Index+1 {
 		snapshot := g.chip(sequence.Entry{Term: base.Term, State: sequence.Committed}, nil)
-		snapshot.text = say.Textf("1–%d", base.Index)
+		snapshot.text = fmt.Sprintf("1–%d", base.Index)
 		runs = append(runs, snapshot)
 	}
 	for _, e := range sequence.EntriesOf(n, first, last) {

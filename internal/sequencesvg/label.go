@@ -3,13 +3,13 @@ package sequencesvg
 // This file places the label of a row just above its track, where it touches no line and no box.
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/viz/theme"
 )
 
@@ -215,7 +215,7 @@ func (g *drawing) senderRuns(row int) []run {
 		return nil
 	}
 	slices.Sort(names)
-	return g.quiet(say.Textf("(from %s)", strings.Join(slices.Compact(names), ", ")))
+	return g.quiet(fmt.Sprintf("(from %s)", strings.Join(slices.Compact(names), ", ")))
 }
 
 // inkOf returns the colour of an arrow and of its label.

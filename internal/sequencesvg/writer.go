@@ -1,6 +1,6 @@
 package sequencesvg
 
-// This file writes XML. The web UI links this package, so it avoids fmt and encoding/xml.
+// This file writes XML. The web UI links this package, so it avoids encoding/xml.
 
 import (
 	"strconv"

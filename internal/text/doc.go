@@ -10,6 +10,5 @@
 //	servernames  replaces S1, S2 and so on by the names that a user's program has for its servers
 //	labels       does the same for the names, indexes and terms on the analysis board
 //
-// All except humanize are linked into wasm/engine or wasm/kit, so they must not import fmt. They
-// can format with raft/say instead. The translations are in static/features/languages.
+// The translations are in static/features/languages.
 package text

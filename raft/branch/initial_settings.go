@@ -1,11 +1,11 @@
 package branch
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,10 +25,10 @@ func (l *link) applyInitialSettings(cfg *sim.Config) error {
 	for _, pair := range l.initial {
 		key, value, _ := strings.Cut(pair, "=")
 		if l.recorded() {
-			return say.Errorf("%s cannot be combined with run=: remove one of them", key)
+			return fmt.Errorf("%s cannot be combined with run=: remove one of them", key)
 		}
 		if want := l.applyInitialSetting(cfg, key, value); want != "" {
-			return say.Errorf("%s must be %s, but the address has %q", key, want,
+			return fmt.Errorf("%s must be %s, but the address has %q", key, want,
 				value[:min(len(value), 40)])
 		}
 	}

@@ -3,13 +3,13 @@ package branch
 import (
 	"encoding/base64"
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -55,7 +55,7 @@ func (r *Run) Link(at trace.Position) (string, error) {
 func (r *Run) Checkpoint() (string, error) {
 	actions := askedBetween(r.cluster.Actions(), 0, ^uint64(0))
 	if len(actions) > mostLink/minActionLength {
-		return "", say.Errorf("%d commands do not fit into a link", len(actions))
+		return "", fmt.Errorf("%d commands do not fit into a link", len(actions))
 	}
 	events, _ := r.cluster.Run()
 	return Say(r.cluster.Config(), r.bug, trace.Position{Events: events, At: r.cluster.Now()},
@@ -81,7 +81,7 @@ func Say(cfg sim.Config, bug string, at trace.Position, redo sim.Redo) (string, 
 	text += "&" + atKey + strconv.FormatInt(int64(at.At), 10) +
 		"&" + runKey + base64.RawURLEncoding.EncodeToString(l.append(nil))
 	if len(text) > mostLink {
-		return "", say.Errorf("the link would have %d characters, and %d are safe: so much was "+
+		return "", fmt.Errorf("the link would have %d characters, and %d are safe: so much was "+
 			"done in this run that it must be shared as a recording", len(text), mostLink)
 	}
 	return text, nil
@@ -140,7 +140,7 @@ func appendPlace(dst []byte, p, last trace.Position) []byte {
 // empty. What is damaged is refused here, so that nothing else than what was shared is ever shown.
 func readLink(address string) (uri string, l link, err error) {
 	if len(address) > 2*mostLink {
-		return "", l, say.Errorf("the address has %d characters, over the %d of a link",
+		return "", l, fmt.Errorf("the address has %d characters, over the %d of a link",
 			len(address), mostLink)
 	}
 	scheme, query, ok := strings.Cut(address, "?")
@@ -189,14 +189,14 @@ func decodeTrimmedLink(text string) (link, error) {
 func decodeLink(text string) (l link, err error) {
 	b, err := base64.RawURLEncoding.DecodeString(text)
 	if err != nil {
-		return l, say.Errorf("the link is damaged: behind run= is no base64 (%w)", err)
+		return l, fmt.Errorf("the link is damaged: behind run= is no base64 (%w)", err)
 	}
 	k := len(b) - 4
 	if k < 1 || crc32.ChecksumIEEE(b[:k]) != binary.LittleEndian.Uint32(b[k:]) {
-		return l, say.Errorf("the link is damaged: a part of it is missing or changed")
+		return l, fmt.Errorf("the link is damaged: a part of it is missing or changed")
 	}
 	if b[0] != linkForm {
-		return l, say.Errorf("the link has form %d, and this program reads form %d: it was made "+
+		return l, fmt.Errorf("the link has form %d, and this program reads form %d: it was made "+
 			"by another version", b[0], linkForm)
 	}
 	r := reader{b: b[1:k]}
@@ -214,7 +214,7 @@ func decodeLink(text string) (l link, err error) {
 		l.redo.Rungs = append(l.redo.Rungs, sim.Rung{Events: events, Hash: r.hash()})
 	}
 	if r.err == nil && len(r.b) > 0 {
-		r.err = say.Errorf("the link is damaged: %d bytes too many", len(r.b))
+		r.err = fmt.Errorf("the link is damaged: %d bytes too many", len(r.b))
 	}
 	if r.err != nil {
 		return link{}, r.err
@@ -230,14 +230,14 @@ type reader struct {
 
 func (r *reader) fail(err error) {
 	if r.err == nil {
-		r.err, r.b = say.Errorf("the link is damaged: %w", err), nil
+		r.err, r.b = fmt.Errorf("the link is damaged: %w", err), nil
 	}
 }
 
 func (r *reader) number() uint64 {
 	v, n := binary.Uvarint(r.b)
 	if n <= 0 {
-		r.fail(say.Errorf("a number is cut off"))
+		r.fail(fmt.Errorf("a number is cut off"))
 		return 0
 	}
 	r.b = r.b[n:]
@@ -247,7 +247,7 @@ func (r *reader) number() uint64 {
 func (r *reader) place(last trace.Position) trace.Position {
 	p := trace.Position{Events: last.Events + r.number(), At: last.At + raft.Time(r.number())}
 	if p.Events < last.Events || p.At < last.At {
-		r.fail(say.Errorf("a place lies before the one before it"))
+		r.fail(fmt.Errorf("a place lies before the one before it"))
 	}
 	return p
 }
@@ -268,7 +268,7 @@ func (r *reader) command() trace.Command {
 func (r *reader) bytes(what string) []byte {
 	n := r.number()
 	if n > uint64(len(r.b)) {
-		r.fail(say.Errorf("%s cut off", what))
+		r.fail(fmt.Errorf("%s cut off", what))
 		return nil
 	}
 	b := r.b[:n]
@@ -278,7 +278,7 @@ func (r *reader) bytes(what string) []byte {
 
 func (r *reader) hash() uint64 {
 	if len(r.b) < 8 {
-		r.fail(say.Errorf("a hash is cut off"))
+		r.fail(fmt.Errorf("a hash is cut off"))
 		return 0
 	}
 	h := binary.LittleEndian.Uint64(r.b)

@@ -1,7 +1,8 @@
 package branch
 
 import (
-	"github.com/raftarium/raftarium/raft/say"
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -25,7 +26,7 @@ func revive(address string, kept func(*sim.Config) ([]sim.Disk, error), redo boo
 	}
 	redo = redo || len(l.initial) > 0 // these commands do not come from another run
 	if len(l.redo.Actions) > 0 && !redo || l.bug != "" {
-		return nil, say.Errorf("a cluster that is kept can neither begin with what was done in " +
+		return nil, fmt.Errorf("a cluster that is kept can neither begin with what was done in " +
 			"another run nor have a bug: choose the file store for that")
 	}
 	disks, err := kept(&cfg)

@@ -1,10 +1,11 @@
 package branch
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -30,7 +31,7 @@ var (
 // error says what is wrong with it.
 func Open(address string) (*Run, error) {
 	return OpenIn(simaddress.Typed(address), func(name string, _ *sim.Config) error {
-		return say.Errorf("this program has the right rules alone, not bug=%s", name)
+		return fmt.Errorf("this program has the right rules alone, not bug=%s", name)
 	})
 }
 
@@ -55,7 +56,7 @@ func OpenWith(address string, sets func(*sim.Config)) (*Run, error) {
 		return nil, err
 	}
 	if l.bug != "" {
-		return nil, say.Errorf("bug=%s: historical bugs are in Raftarium's engine alone", l.bug)
+		return nil, fmt.Errorf("bug=%s: historical bugs are in Raftarium's engine alone", l.bug)
 	}
 	sets(&cfg)
 	c, err := l.begin(cfg)
@@ -178,7 +179,7 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 // goTo makes a branch at a place, from the nearest copy before it.
 func (r *Run) goTo(at trace.Position) (*Run, error) {
 	if now, _ := r.cluster.Run(); at.Events > now || at.At > r.cluster.Now() {
-		return nil, say.Errorf("the run has %d events up to %d ms, and a branch was asked for "+
+		return nil, fmt.Errorf("the run has %d events up to %d ms, and a branch was asked for "+
 			"behind %d at %d ms", now, millis(r.cluster.Now()), at.Events, millis(at.At))
 	}
 	k := len(r.stops) - 1
@@ -209,7 +210,7 @@ func (b *Run) pass(at trace.Position) error {
 		return err
 	}
 	if len(got) == 0 {
-		return say.Errorf("up to %d ms there are %d events, and a branch was asked for behind %d",
+		return fmt.Errorf("up to %d ms there are %d events, and a branch was asked for behind %d",
 			millis(at.At), b.began.Events, at.Events)
 	}
 	if got[0].Body.Kind().InRun() {

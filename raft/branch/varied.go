@@ -1,10 +1,10 @@
 package branch
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -39,7 +39,7 @@ func (l *link) turn(cfg *sim.Config) error {
 	for _, pair := range l.switches {
 		key, value, _ := strings.Cut(pair, "=")
 		if value != "on" && value != "off" {
-			return say.Errorf("%s is on or off, and the address has %q", key,
+			return fmt.Errorf("%s is on or off, and the address has %q", key,
 				value[:min(len(value), 40)])
 		}
 		for i := range switches {

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // ackLeaves takes an acknowledgement of a follower: what it says is saved, and is what the leader
@@ -22,12 +23,12 @@ func (c *Checker) ackLeaves(n *node, m *raft.Message, match raft.Index) {
 	switch {
 	case !held || match < leader.log.base.Index:
 	case !known:
-		c.violate(acksTrue, n, say.Textf("%v acknowledged index %d to %v, whose log ends at %d.",
+		c.violate(acksTrue, n, fmt.Sprintf("%v acknowledged index %d to %v, whose log ends at %d.",
 			n.id, match, leader.id, leader.log.last().Index), []raft.NodeID{leader.id},
 			leader.ledBy)
 	case own != theirs:
-		c.violate(acksTrue, n, say.Textf("%v told %v that it has entry %d, but its entry is from "+
-			"term %d and the leader's is from term %d.", n.id, leader.id, match, own, theirs),
+		c.violate(acksTrue, n, fmt.Sprintf("%v told %v that it has entry %d, but its entry is "+
+			"from term %d and the leader's is from term %d.", n.id, leader.id, match, own, theirs),
 			[]raft.NodeID{leader.id}, leader.ledBy)
 	}
 }
@@ -36,10 +37,10 @@ func (c *Checker) ackLeaves(n *node, m *raft.Message, match raft.Index) {
 func (c *Checker) savedUpTo(n *node, to raft.NodeID, i raft.Index) {
 	switch {
 	case i > n.durable:
-		c.violate(acksTrue, n, say.Textf("%v acknowledged index %d to %v and had saved its log "+
+		c.violate(acksTrue, n, fmt.Sprintf("%v acknowledged index %d to %v and had saved its log "+
 			"only up to %d.", n.id, i, to, n.durable), []raft.NodeID{to})
 	case n.failed:
-		c.violate(acksTrue, n, say.Textf("%v acknowledged index %d to %v after its disk had "+
+		c.violate(acksTrue, n, fmt.Sprintf("%v acknowledged index %d to %v after its disk had "+
 			"failed.", n.id, i, to), []raft.NodeID{to})
 	}
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // appendLeaves takes an append: its sender leads the term, and what it says stands in its own log.
@@ -11,13 +12,13 @@ func (c *Checker) appendLeaves(n *node, m *raft.Message, a *raft.AppendEntries) 
 		// It may have given up in the very step in which it formed the message.
 		l := c.facts.leaderOf(m.Term)
 		if l == nil && !c.facts.forgotten(m.Term) || l != nil && l.id != n.id {
-			c.violate(appendsTrue, n, say.Textf("%v sent an append of term %d, which it does not "+
-				"lead.", n.id, m.Term), nil)
+			c.violate(appendsTrue, n, fmt.Sprintf("%v sent an append of term %d, which it does "+
+				"not lead.", n.id, m.Term), nil)
 		}
 		return
 	}
 	if a.Commit > n.commit {
-		c.violate(appendsTrue, n, say.Textf("%v told %v of commit index %d, and its own is %d.",
+		c.violate(appendsTrue, n, fmt.Sprintf("%v told %v of commit index %d, and its own is %d.",
 			n.id, m.To, a.Commit, n.commit), []raft.NodeID{m.To})
 	}
 	if !n.log.agrees(a.PrevIndex, a.PrevTerm) {
@@ -39,7 +40,7 @@ func (c *Checker) appendLeaves(n *node, m *raft.Message, a *raft.AppendEntries) 
 }
 
 func (c *Checker) notItsOwn(n *node, to raft.NodeID, i raft.Index, t raft.Term) {
-	c.violate(appendsTrue, n, say.Textf("%v leads term %d and told %v of an entry of term %d at "+
+	c.violate(appendsTrue, n, fmt.Sprintf("%v leads term %d and told %v of an entry of term %d at "+
 		"index %d, which is not in its own log at that index.", n.id, n.term, to, t, i),
 		[]raft.NodeID{to}, n.ledBy)
 }
@@ -50,7 +51,7 @@ func (c *Checker) ignored(n *node, note *raft.Note) {
 	if note.Why != raft.WhyCannotBe {
 		return
 	}
-	c.violate(appendsTrue, n, say.Textf("%v cannot reconcile a message of term %d from %v with "+
+	c.violate(appendsTrue, n, fmt.Sprintf("%v cannot reconcile a message of term %d from %v with "+
 		"its own state. That never happens while all servers follow the rules.", n.id, note.Term,
 		note.Peer), []raft.NodeID{note.Peer})
 }

@@ -1,9 +1,10 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/quorum"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // counted holds a commit by counting against what is saved in fact: the entry is of the leader's
@@ -13,7 +14,7 @@ func (c *Checker) counted(n *node, note *raft.Note) {
 		return
 	}
 	if note.LogTerm != n.term {
-		c.violate(commitRule, n, say.Textf("%v leads term %d and committed entry %d because a "+
+		c.violate(commitRule, n, fmt.Sprintf("%v leads term %d and committed entry %d because a "+
 			"majority has it, but that entry is from term %d.", n.id, n.term, note.Index,
 			note.LogTerm), nil, n.ledBy)
 		return
@@ -33,7 +34,7 @@ func (c *Checker) counted(n *node, note *raft.Note) {
 		half = n.conf.Outgoing
 	}
 	have := c.holders(half, saved)
-	c.violate(commitRule, n, say.Textf("%v committed index %d of term %d, but %s; %d of %d are a "+
-		"majority.", n.id, note.Index, note.LogTerm, only(have, "saved it"),
+	c.violate(commitRule, n, fmt.Sprintf("%v committed index %d of term %d, but %s; %d of %d are "+
+		"a majority.", n.id, note.Index, note.LogTerm, only(have, "saved it"),
 		quorum.Majority(len(half)), len(half)), have, n.ledBy)
 }

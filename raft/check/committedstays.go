@@ -1,15 +1,16 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // truncated takes a cut: not of what is committed, and only where the leader's log differs.
 func (c *Checker) truncated(n *node, note *raft.Note) {
 	c.leaderDrops(n, note.From, note.To)
 	if note.From <= n.commit {
-		c.violate(committedStays, n, say.Textf("%v dropped entries from index %d on although it "+
+		c.violate(committedStays, n, fmt.Sprintf("%v dropped entries from index %d on although it "+
 			"had committed up to %d.", n.id, note.From, n.commit), nil)
 	}
 	c.conflictIsProven(n, note)
@@ -28,7 +29,7 @@ func (c *Checker) conflictIsProven(n *node, note *raft.Note) {
 	own, held := n.log.term(note.From)
 	theirs, known := l.log.term(note.From)
 	if held && (!known || own == theirs) {
-		c.violate(committedStays, n, say.Textf("%v dropped entries from index %d on, and the "+
+		c.violate(committedStays, n, fmt.Sprintf("%v dropped entries from index %d on, and the "+
 			"leader %v has nothing there that differs.", n.id, note.From, l.id),
 			[]raft.NodeID{l.id}, l.ledBy)
 	}

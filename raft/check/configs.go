@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -50,12 +50,12 @@ func (c *Checker) configFollows(n *node, f *confFact) {
 		return
 	}
 	if n.confIndex > n.commit {
-		c.violate(configsOverlap, n, say.Textf("%v made a configuration at index %d while the one "+
-			"at %d is not committed.", n.id, f.index, n.confIndex), nil, n.confBy)
+		c.violate(configsOverlap, n, fmt.Sprintf("%v made a configuration at index %d while the "+
+			"one at %d is not committed.", n.id, f.index, n.confIndex), nil, n.confBy)
 		return
 	}
 	if t, held := n.log.term(n.commit); held && t != n.term {
-		c.violate(configsOverlap, n, say.Textf("%v made a configuration at index %d before an "+
+		c.violate(configsOverlap, n, fmt.Sprintf("%v made a configuration at index %d before an "+
 			"entry of its term %d is committed.", n.id, f.index, n.term), nil, n.ledBy)
 	}
 	next, err := f.text.Unpack()
@@ -64,7 +64,7 @@ func (c *Checker) configFollows(n *node, f *confFact) {
 		return
 	}
 	if !overlap(&n.conf, &next) {
-		c.violate(configsOverlap, n, say.Textf("%v went from configuration %s to %s: some of "+
+		c.violate(configsOverlap, n, fmt.Sprintf("%v went from configuration %s to %s: some of "+
 			"their majorities have no server in common.", n.id, configText(n.conf.Pack()),
 			configText(f.text)), next.Voters, n.confBy)
 	}
@@ -161,7 +161,7 @@ func (c *Checker) configSettled(n *node) {
 	}
 	want, by, known := c.configUpTo(n, n.log.last().Index)
 	if known && want != n.confText {
-		c.violate(configInForce, n, say.Textf("%v uses configuration %s, and the newest in its "+
+		c.violate(configInForce, n, fmt.Sprintf("%v uses configuration %s, and the newest in its "+
 			"log is %s.", n.id, configText(n.confText), configText(want)), nil, n.confBy, by)
 	}
 }
@@ -179,7 +179,7 @@ func (c *Checker) standing(n *node) {
 		}
 		at = f.index
 	}
-	c.violate(votersOnly, n, say.Textf("%v is a candidate but has no vote in "+
+	c.violate(votersOnly, n, fmt.Sprintf("%v is a candidate but has no vote in "+
 		"configuration %s.", n.id, configText(n.confText)), nil, n.confBy)
 }
 
@@ -189,12 +189,12 @@ func configText(p raft.Packed) string {
 	if err != nil {
 		return "unknown"
 	}
-	text := say.List(conf.Voters)
+	text := fmt.Sprint(conf.Voters)
 	if conf.Joint() {
-		text = say.Textf("%s and %s", say.List(conf.Outgoing), text)
+		text = fmt.Sprintf("%v and %s", conf.Outgoing, text)
 	}
 	if len(conf.Learners) > 0 {
-		text = say.Textf("%s with learners %s", text, say.List(conf.Learners))
+		text = fmt.Sprintf("%s with learners %v", text, conf.Learners)
 	}
 	return text
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -51,7 +52,7 @@ func (h *harm) mustDoubt() bool {
 func (c *Checker) startsDamaged(n *node) {
 	c.checkUnusableDisk(n)
 	if n.harm.damage == trace.DamageLog {
-		c.violate(damageTold, n, say.Textf("The log of %v is corrupt in the middle, but it "+
+		c.violate(damageTold, n, fmt.Sprintf("The log of %v is corrupt in the middle, but it "+
 			"started as if the rest were the whole log.", n.id), nil, n.harm.by)
 	}
 }
@@ -61,10 +62,10 @@ func (c *Checker) saysNothing(n *node) {
 	if !n.harm.mustDoubt() {
 		return
 	}
-	text := say.Textf("The last write of %v cannot be read, but it continues as if nothing could "+
-		"have been lost.", n.id)
+	text := fmt.Sprintf("The last write of %v cannot be read, but it continues as if nothing "+
+		"could have been lost.", n.id)
 	if n.harm.damage == trace.DamageEmpty {
-		text = say.Textf("%v has restarted with an empty disk, but it continues as if nothing "+
+		text = fmt.Sprintf("%v has restarted with an empty disk, but it continues as if nothing "+
 			"could have been lost.", n.id)
 	}
 	c.violate(damageTold, n, text, nil, n.harm.by)
@@ -86,7 +87,7 @@ func (c *Checker) doubtEnds(n *node, note *raft.Note) {
 		return
 	}
 	if i, t := owed.agreesUpTo(&l.log, to); i != 0 && !n.hasSaved(i, t) {
-		c.violate(damageTold, n, say.Textf("%v trusts its log, which ends at index %d, and its "+
+		c.violate(damageTold, n, fmt.Sprintf("%v trusts its log, which ends at index %d, and its "+
 			"leader %v has index %d of term %d, which %v once had saved too.", n.id,
 			n.log.last().Index, l.id, i, t, n.id), []raft.NodeID{l.id}, n.harm.by, l.ledBy)
 	}
@@ -110,6 +111,7 @@ func (l *nodeLog) agreesUpTo(other *nodeLog, to raft.Index) (raft.Index, raft.Te
 func (c *Checker) stillDoubts(n *node, what string) {
 	if n.doubtful {
 		c.violate(damageTold, n,
-			say.Textf("%v may have lost what it acknowledged, and %s.", n.id, what), nil, n.harm.by)
+			fmt.Sprintf("%v may have lost what it acknowledged, and %s.",
+				n.id, what), nil, n.harm.by)
 	}
 }

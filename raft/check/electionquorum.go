@@ -1,9 +1,10 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/quorum"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -60,8 +61,8 @@ func (c *Checker) countVotes(n *election, voteOf func(*node) (v vote, known bool
 		half = n.conf.Outgoing
 		have = c.holders(half, sure)
 	}
-	c.violate(electionQuorum, c.peek(n.id), say.Textf("%v became leader of term %d with %d of %d "+
-		"valid votes; %d are needed.", n.id, n.term, len(have), len(half),
+	c.violate(electionQuorum, c.peek(n.id), fmt.Sprintf("%v became leader of term %d with %d of "+
+		"%d valid votes; %d are needed.", n.id, n.term, len(have), len(half),
 		quorum.Majority(len(half))), have, n.event)
 }
 

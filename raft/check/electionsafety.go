@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -15,9 +16,9 @@ func (c *Checker) elected(n *node) {
 		c.facts.lead(leaderFact{term: n.term, id: n.id, event: c.at})
 		return
 	}
-	text := say.Textf("%v and %v both became leader of term %d.", was.id, n.id, n.term)
+	text := fmt.Sprintf("%v and %v both became leader of term %d.", was.id, n.id, n.term)
 	if was.id == n.id {
-		text = say.Textf("%v became leader of term %d twice.", n.id, n.term)
+		text = fmt.Sprintf("%v became leader of term %d twice.", n.id, n.term)
 	}
 	c.violate(electionSafety, n, text, []raft.NodeID{was.id}, was.event)
 }
@@ -47,7 +48,7 @@ func (c *Checker) leads(n *node, term raft.Term) {
 	case was == nil:
 		c.facts.lead(leaderFact{term: term, id: n.id, event: c.at})
 	case was.id != n.id:
-		c.violate(electionSafety, n, say.Textf("%v and %v both became leader of term %d.", was.id,
+		c.violate(electionSafety, n, fmt.Sprintf("%v and %v both became leader of term %d.", was.id,
 			n.id, term), []raft.NodeID{was.id}, was.event)
 	}
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // created takes entries that a leader made: it leads, in the term of the entries, and they stand at
@@ -14,8 +15,8 @@ func (c *Checker) created(n *node, note *raft.Note) {
 	l := c.facts.leaderOf(note.Term)
 	switch {
 	case n.role != raft.Leader || note.Term != n.term:
-		c.violate(leaderMakesEntries, n, say.Textf("%v made an entry of term %d at index %d as %v "+
-			"of term %d.", n.id, note.Term, note.From, n.role.String(), n.term), nil)
+		c.violate(leaderMakesEntries, n, fmt.Sprintf("%v made an entry of term %d at index %d as "+
+			"%v of term %d.", n.id, note.Term, note.From, n.role.String(), n.term), nil)
 	case l != nil && l.id == n.id:
 		if l.first == 0 {
 			l.first = note.From
@@ -49,11 +50,12 @@ func (c *Checker) madeByLeader(n *node, from, to raft.Index, term raft.Term) {
 	switch l := c.facts.leaderOf(term); {
 	case c.facts.forgotten(term) || l != nil && l.first != 0 && from >= l.first && to <= l.last:
 	case l == nil:
-		c.violate(leaderMakesEntries, n, say.Textf("%v has an entry of term %d at index %d, and "+
+		c.violate(leaderMakesEntries, n, fmt.Sprintf("%v has an entry of term %d at index %d, and "+
 			"nobody has led that term.", n.id, term, from), nil)
 	default:
-		c.violate(leaderMakesEntries, n, say.Textf("%v has entries of term %d at index %d to %d, "+
-			"and the leader %v has made those at %d to %d.", n.id, term, from, to, l.id, l.first,
+		c.violate(leaderMakesEntries, n, fmt.Sprintf("%v has entries of term %d at index %d to "+
+			"%d, and the leader %v has made those at %d to %d.",
+			n.id, term, from, to, l.id, l.first,
 			l.last), []raft.NodeID{l.id}, l.event)
 	}
 }

@@ -1,11 +1,11 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -194,7 +194,7 @@ func (l *Liveness) decided(n *liveNode, ev *trace.Event, note *raft.Note) {
 		}
 		n.conf, n.last = conf, ev.ID
 	case raft.NoteVoteRefused:
-		n.refuse = say.Textf("%v does not vote for %v: %s", n.id, note.Peer, note.Why)
+		n.refuse = fmt.Sprintf("%v does not vote for %v: %s", n.id, note.Peer, note.Why)
 	}
 }
 
@@ -268,11 +268,11 @@ func (l *Liveness) noLeader(lead *liveNode) string {
 	if lead != nil {
 		return ""
 	}
-	text := say.Textf("There is no leader %d ms after the last fault. Running: %s.",
+	text := fmt.Sprintf("There is no leader %d ms after the last fault. Running: %s.",
 		int64((l.now-l.healed)/raft.Millisecond), wordlist.Servers(l.running()))
 	for i := range l.nodes {
 		if r := l.nodes[i].refuse; l.nodes[i].up && r != "" {
-			text = say.Textf("%s %s.", text, r)
+			text = fmt.Sprintf("%s %s.", text, r)
 		}
 	}
 	return text
@@ -282,7 +282,7 @@ func (l *Liveness) termsGrew() (string, trace.EventID) {
 	if l.advanced.At <= l.deadline() {
 		return "", trace.EventID{}
 	}
-	return say.Textf("%v moved to a new term %d ms after the last fault.", l.advanced.ID.Node,
+	return fmt.Sprintf("%v moved to a new term %d ms after the last fault.", l.advanced.ID.Node,
 		int64((l.advanced.At-l.healed)/raft.Millisecond)), l.advanced.ID
 }
 
@@ -295,7 +295,7 @@ func (l *Liveness) notCommitted() (string, trace.EventID) {
 			return "", trace.EventID{}
 		}
 	}
-	return say.Textf("%v created entry %d after the last fault, and it is not committed.",
+	return fmt.Sprintf("%v created entry %d after the last fault, and it is not committed.",
 		l.made.ID.Node, l.madeAt), l.made.ID
 }
 
@@ -315,22 +315,23 @@ func (l *Liveness) notConverged(lead *liveNode, now raft.Time) (string, []raft.N
 	if behind == nil {
 		return "", nil
 	}
-	return say.Textf("Entry %d is committed, and %d ms after the last fault this is not known to "+
-		"%s.", l.commit, int64((now-l.healed)/raft.Millisecond), wordlist.Servers(behind)), behind
+	return fmt.Sprintf("Entry %d is committed, and %d ms after the last fault this is not known "+
+		"to %s.",
+		l.commit, int64((now-l.healed)/raft.Millisecond), wordlist.Servers(behind)), behind
 }
 
 func (l *Liveness) stillJoint(lead *liveNode, now raft.Time) (string, trace.EventID) {
 	if lead == nil || lead.joint == 0 || now-max(lead.joint, l.ledAt) < l.settle {
 		return "", trace.EventID{}
 	}
-	return say.Textf("%v has used a joint configuration for %d ms.", lead.id,
+	return fmt.Sprintf("%v has used a joint configuration for %d ms.", lead.id,
 		int64((now-lead.joint)/raft.Millisecond)), lead.last
 }
 
 func (l *Liveness) notAnswered(now raft.Time) (string, trace.EventID) {
 	for _, r := range l.open {
 		if n := l.node(r.id.Node); n.up && now-max(r.at, l.healed) >= l.settle {
-			return say.Textf("%v has not answered a request for %d ms.", n.id,
+			return fmt.Sprintf("%v has not answered a request for %d ms.", n.id,
 				int64((now-r.at)/raft.Millisecond)), r.id
 		}
 	}

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -13,8 +14,8 @@ func (c *Checker) follows(n *node, note *raft.Note) bool {
 	if note.From == last.Index+1 && note.To >= note.From {
 		return true
 	}
-	c.violate(logMatching, n, say.Textf("%v took entries from index %d on while its log ended at "+
-		"%d.", n.id, note.From, last.Index), nil)
+	c.violate(logMatching, n, fmt.Sprintf("%v took entries from index %d on while its log ended "+
+		"at %d.", n.id, note.From, last.Index), nil)
 	n.armed = false
 	return false
 }
@@ -34,8 +35,8 @@ func (c *Checker) extend(n *node, note *raft.Note, term raft.Term) {
 		return
 	}
 	if s.digest != note.Digest {
-		c.violate(logMatching, n, say.Textf("%v and %v have an entry %d of the same term, %d, but "+
-			"different entries before it.", s.event.Node, n.id, note.To, term),
+		c.violate(logMatching, n, fmt.Sprintf("%v and %v have an entry %d of the same term, %d, "+
+			"but different entries before it.", s.event.Node, n.id, note.To, term),
 			[]raft.NodeID{s.event.Node}, s.event)
 	}
 }

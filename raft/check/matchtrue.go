@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // matchFact is what a leader counts for a server.
@@ -26,11 +27,11 @@ func (c *Checker) progressed(n *node, note *raft.Note) {
 	}
 	switch {
 	case note.Match > last || note.Next <= note.Match || note.Next > last+1:
-		c.violate(matchTrue, n, say.Textf("%v counts index %d for %v and sends from %d on, and "+
+		c.violate(matchTrue, n, fmt.Sprintf("%v counts index %d for %v and sends from %d on, and "+
 			"its own log ends at %d.", n.id, note.Match, note.Peer, note.Next, last),
 			[]raft.NodeID{note.Peer}, n.ledBy)
 	case note.Match < was.match && (note.Match != 0 || !was.mayReset(m)):
-		c.violate(matchTrue, n, say.Textf("%v had counted index %d for %v and counts %d now.",
+		c.violate(matchTrue, n, fmt.Sprintf("%v had counted index %d for %v and counts %d now.",
 			n.id, was.match, note.Peer, note.Match), []raft.NodeID{note.Peer}, n.ledBy)
 	case note.Match > was.match:
 		c.matchSaved(n, m, note.Match)
@@ -53,7 +54,7 @@ func (c *Checker) matchSaved(n, m *node, match raft.Index) {
 	}
 	t, held := n.log.term(match)
 	if held && !m.hasSaved(match, t) {
-		c.violate(matchTrue, n, say.Textf("%v counts index %d of term %d for %v, which has not "+
+		c.violate(matchTrue, n, fmt.Sprintf("%v counts index %d of term %d for %v, which has not "+
 			"saved that: its saved log ends at %d.", n.id, match, t, m.id, m.durable),
 			[]raft.NodeID{m.id}, n.ledBy)
 	}

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -45,7 +46,7 @@ func (c *Checker) timedOutQuiescent(n *node, note *raft.Note) {
 		// that has removed this follower can quiesce again without the follower's agreement.
 		if q := l.quiescence(); l.role == raft.Leader && l.term == n.term && q.quiescent &&
 			q.sent <= n.quiescence().sent {
-			c.violate(quiescenceAgreed, n, say.Textf("%v timed out because its leader %v is "+
+			c.violate(quiescenceAgreed, n, fmt.Sprintf("%v timed out because its leader %v is "+
 				"quiescent, and it never told %v that it needs heartbeats again.", n.id, l.id,
 				l.id), []raft.NodeID{l.id}, l.quiescence().since)
 		}

@@ -1,9 +1,10 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/quorum"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -32,7 +33,7 @@ func (c *Checker) quorumHolds(n *node) {
 		half = q.conf.Outgoing
 	}
 	have := c.holders(half, saved)
-	c.violate(quorumKeeps, n, say.Textf("Index %d of term %d is committed, but %s; %d of %d are "+
+	c.violate(quorumKeeps, n, fmt.Sprintf("Index %d of term %d is committed, but %s; %d of %d are "+
 		"a majority.", q.index, q.term, only(have, "kept it on disk"),
 		quorum.Majority(len(half)), len(half)), have, q.event)
 }

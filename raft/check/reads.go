@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -40,7 +40,7 @@ const (
 func (c *Checker) readBegins(n *node, note *raft.Note) {
 	c.knowsCommitted(n)
 	if note.Index < n.commit {
-		c.violate(readsProven, n, say.Textf("%v reads at index %d and had committed up to %d.",
+		c.violate(readsProven, n, fmt.Sprintf("%v reads at index %d and had committed up to %d.",
 			n.id, note.Index, n.commit), nil)
 	}
 	if len(n.rounds) == maxRounds {
@@ -51,7 +51,7 @@ func (c *Checker) readBegins(n *node, note *raft.Note) {
 
 func (c *Checker) knowsCommitted(n *node) {
 	if t, held := n.log.term(n.commit); n.role != raft.Leader || held && t != n.term {
-		c.violate(readsProven, n, say.Textf("%v serves reads as %v of term %d, and the entry at "+
+		c.violate(readsProven, n, fmt.Sprintf("%v serves reads as %v of term %d, and the entry at "+
 			"its commit index %d is from term %d.", n.id, n.role.String(), n.term, n.commit, t),
 			nil,
 			n.ledBy)
@@ -85,7 +85,7 @@ func (c *Checker) readConfirmed(n *node, note *raft.Note) {
 	}
 	if !c.agree(&n.conf, answered) {
 		have := c.holders(n.conf.Members(), answered)
-		c.violate(readsProven, n, say.Textf("%v treated reads as confirmed by round %d, but %s.",
+		c.violate(readsProven, n, fmt.Sprintf("%v treated reads as confirmed by round %d, but %s.",
 			n.id, note.Round, only(have, "answered it")), have, n.ledBy)
 	}
 }
@@ -99,7 +99,7 @@ func (c *Checker) leaseHolds(n *node) {
 			continue
 		}
 		if t, held := m.log.term(m.commit); held && t == m.term {
-			c.violate(readsProven, n, say.Textf("%v served a read under its lease of term %d, "+
+			c.violate(readsProven, n, fmt.Sprintf("%v served a read under its lease of term %d, "+
 				"but %v leads term %d and has committed.", n.id, n.term, m.id, m.term),
 				[]raft.NodeID{m.id}, m.ledBy)
 		}
@@ -110,12 +110,12 @@ func (c *Checker) leaseHolds(n *node) {
 func (c *Checker) readAnswered(n *node, r *request, index raft.Index) {
 	c.stillDoubts(n, "answered a read")
 	if index < r.floor {
-		c.violate(readsFresh, n, say.Textf("%v answered a read as of index %d, but before the "+
+		c.violate(readsFresh, n, fmt.Sprintf("%v answered a read as of index %d, but before the "+
 			"read was requested a client had been told of index %d.", n.id, index,
 			r.floor), []raft.NodeID{r.floorBy.Node}, r.floorBy, c.own(n, r.n))
 	}
 	if n.role == raft.Leader && n.provenFrom < r.n {
-		c.violate(readsProven, n, say.Textf("%v answered a read before it had proven that it "+
+		c.violate(readsProven, n, fmt.Sprintf("%v answered a read before it had proven that it "+
 			"still leads.", n.id), nil, c.own(n, r.n))
 	}
 }
@@ -178,7 +178,7 @@ func (n *node) question(from raft.NodeID, id uint64) *question {
 // indexTold takes a leader's answer to a follower's question: it was proven after that came.
 func (c *Checker) indexTold(n *node, to raft.NodeID, r *raft.ReadIndexReply) {
 	if q := n.question(to, r.ID); q != nil && r.Granted && n.provenFrom < q.n {
-		c.violate(readsProven, n, say.Textf("%v told %v an index to read at before it had proven "+
-			"that it still leads.", n.id, to), []raft.NodeID{to}, c.own(n, q.n))
+		c.violate(readsProven, n, fmt.Sprintf("%v told %v an index to read at before it had "+
+			"proven that it still leads.", n.id, to), []raft.NodeID{to}, c.own(n, q.n))
 	}
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -76,9 +77,10 @@ func (c *Checker) checkUnusableDisk(n *node) {
 	text := ""
 	switch n.harm.damage {
 	case trace.DamageReadOnly:
-		text = say.Textf("The disk of %v is read-only, but the server started.", n.id)
+		text = fmt.Sprintf("The disk of %v is read-only, but the server started.", n.id)
 	case trace.DamageForeign:
-		text = say.Textf("The disk of %v belongs to another server, but the server started.", n.id)
+		text = fmt.Sprintf("The disk of %v belongs to another server, but the server started.",
+			n.id)
 	default:
 		return
 	}
@@ -104,7 +106,7 @@ func (c *Checker) checkRollbackNoticed(n *node, to raft.NodeID, term raft.Term, 
 	}
 	h.older = n.durable < h.owedTo
 	if k := &h.told; h.reached && k.leader == to && k.term == term && k.index > h.copyEnd {
-		c.violate(damageTold, n, say.Textf("%v came back with an older copy of its disk, which "+
+		c.violate(damageTold, n, fmt.Sprintf("%v came back with an older copy of its disk, which "+
 			"ends at index %d. It had told %v that it had saved index %d, and goes on as if "+
 			"nothing were lost.", n.id, h.copyEnd, to, k.index), []raft.NodeID{to}, h.by)
 	}

@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -90,7 +90,7 @@ func (c *Checker) entryOf(n *node, note *raft.Note) {
 		return
 	}
 	if r.made != 0 {
-		c.violate(oneOutcome, n, say.Textf("%v created entries %d and %d for the same request.",
+		c.violate(oneOutcome, n, fmt.Sprintf("%v created entries %d and %d for the same request.",
 			n.id,
 			r.made, note.From), nil, c.own(n, r.n))
 	}
@@ -106,7 +106,7 @@ func (c *Checker) answered(n *node, cause trace.EventID, b *trace.Answered) {
 	r := n.request(cause.N)
 	if r == nil || r.done {
 		if !n.requestsLost && (r != nil || n.heardFrom < cause.N) {
-			c.violate(oneOutcome, n, say.Textf("%v answered an unknown request, or answered one "+
+			c.violate(oneOutcome, n, fmt.Sprintf("%v answered an unknown request, or answered one "+
 				"twice.", n.id), nil, cause)
 		}
 		return
@@ -114,11 +114,11 @@ func (c *Checker) answered(n *node, cause trace.EventID, b *trace.Answered) {
 	r.done = true
 	switch {
 	case b.Outcome == raft.OutcomeRefused && r.made != 0:
-		c.violate(oneOutcome, n, say.Textf("%v refused a request for which it had created the "+
+		c.violate(oneOutcome, n, fmt.Sprintf("%v refused a request for which it had created the "+
 			"entry at index %d.", n.id, r.made), nil, cause)
 	case b.Outcome != raft.OutcomeOK:
 	case r.made != 0 && (b.Index != r.made || b.Term != r.term):
-		c.violate(writesKept, n, say.Textf("%v answered a request with index %d of term %d, and "+
+		c.violate(writesKept, n, fmt.Sprintf("%v answered a request with index %d of term %d, and "+
 			"its entry is at index %d in term %d.", n.id, b.Index, b.Term, r.made, r.term),
 			nil, cause)
 	case r.made == 0 && r.op == opRead:

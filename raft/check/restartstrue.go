@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -107,7 +107,7 @@ func (c *Checker) logKept(n *node, s *trace.Started) lostLog {
 	case ok && !held:
 		return lostLog{shortLogText(n.id, i, now.last().Index), c.at}
 	case ok && is != was:
-		return lostLog{say.Textf("%v had saved an entry of term %d at index %d and came back "+
+		return lostLog{fmt.Sprintf("%v had saved an entry of term %d at index %d and came back "+
 			"with one of term %d there.", n.id, was, i, is), c.at}
 	}
 	return lostLog{}
@@ -148,7 +148,7 @@ func (c *Checker) logIsWhole(n *node, s *trace.Started) {
 	for i := range s.Runs {
 		r := &s.Runs[i]
 		if r.From != prev.Index+1 || r.To < r.From || r.Term < prev.Term {
-			c.violate(restartsTrue, n, say.Textf("%v came back with a log in which index %d of "+
+			c.violate(restartsTrue, n, fmt.Sprintf("%v came back with a log in which index %d of "+
 				"term %d follows index %d of term %d.", n.id, r.From, r.Term, prev.Index,
 				prev.Term), nil)
 			n.armed = false
@@ -157,13 +157,13 @@ func (c *Checker) logIsWhole(n *node, s *trace.Started) {
 		prev = raft.Mark{Index: r.To, Term: r.Term}
 		e, known := c.facts.entries.get(r.To, r.Term)
 		if known && r.Digest != 0 && e.digest != r.Digest {
-			c.violate(restartsTrue, n, say.Textf("%v came back with another log up to index %d of "+
-				"term %d than %v has.", n.id, r.To, r.Term, e.event.Node),
+			c.violate(restartsTrue, n, fmt.Sprintf("%v came back with another log up to index %d "+
+				"of term %d than %v has.", n.id, r.To, r.Term, e.event.Node),
 				[]raft.NodeID{e.event.Node}, e.event)
 		}
 	}
 	if s.Base.Index > s.Snapshot.Index {
-		c.violate(snapshotsTrue, n, say.Textf("%v came back with a log that begins after index "+
+		c.violate(snapshotsTrue, n, fmt.Sprintf("%v came back with a log that begins after index "+
 			"%d and a snapshot up to %d: the entries in between are lost.", n.id, s.Base.Index,
 			s.Snapshot.Index), nil)
 	}

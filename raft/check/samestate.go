@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -47,7 +47,7 @@ func (c *Checker) stateAt(n *node, index raft.Index, crc uint32, size uint64) {
 
 // statesDiffer reports that the state of n differs from the one that other reported in event.
 func (c *Checker) statesDiffer(n *node, index raft.Index, other raft.NodeID, event trace.EventID) {
-	c.violate(sameState, n, say.Textf("The state machine of %v at index %d differs from "+
+	c.violate(sameState, n, fmt.Sprintf("The state machine of %v at index %d differs from "+
 		"that of %v there, though both have applied the same log.", n.id, index, other),
 		[]raft.NodeID{other}, event)
 }

@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -137,10 +137,10 @@ func (c *Checker) admitsRollback(n *node, note *raft.Note) {
 }
 
 func shortLogText(id raft.NodeID, saved, end raft.Index) string {
-	return say.Textf("%v had saved its log up to index %d and came back with a log that ends at "+
+	return fmt.Sprintf("%v had saved its log up to index %d and came back with a log that ends at "+
 		"%d.", id, saved, end)
 }
 
 func olderTermText(id raft.NodeID, saved, now raft.Term) string {
-	return say.Textf("%v had saved term %d and came back with term %d.", id, saved, now)
+	return fmt.Sprintf("%v had saved term %d and came back with term %d.", id, saved, now)
 }

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // agreesWithChosen holds a stretch of a log against what was committed anywhere.
@@ -16,14 +17,14 @@ func (c *Checker) agreesWithChosen(n *node, from, to raft.Index, did string) {
 func (c *Checker) committedOther(n *node, at raft.Index, k int, did string) {
 	r := &c.facts.chosen[k]
 	t, _ := n.log.term(at)
-	text := say.Textf("%v %s an entry of term %d at index %d, where %v had committed one of "+
+	text := fmt.Sprintf("%v %s an entry of term %d at index %d, where %v had committed one of "+
 		"term %d.", n.id, did, t, at, r.by, r.term)
 	switch {
 	case t == r.term && n.id != r.by:
-		text = say.Textf("%v and %v have both committed up to entry %d, but their entries are not "+
-			"the same.", n.id, r.by, at)
+		text = fmt.Sprintf("%v and %v have both committed up to entry %d, but their entries are "+
+			"not the same.", n.id, r.by, at)
 	case t == r.term:
-		text = say.Textf("%v %s other entries up to %d than %v.", n.id, did, at, r.by)
+		text = fmt.Sprintf("%v %s other entries up to %d than %v.", n.id, did, at, r.by)
 	}
 	c.violate(stateMachineSafety, n, text, []raft.NodeID{r.by}, r.event)
 	c.ackedOverwritten(n, at, t)

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -37,7 +38,7 @@ func (c *Checker) checkDisruption(n *node, note *raft.Note) {
 		return
 	}
 	if c.isRecent(n, w) {
-		c.violate(termsUndisturbed, n, say.Textf("%v had heard its leader %v %d ms before, and "+
+		c.violate(termsUndisturbed, n, fmt.Sprintf("%v had heard its leader %v %d ms before, and "+
 			"went from term %d to term %d because %v asked for its vote.", n.id, w.leader,
 			int64(c.since(n, w)/raft.Millisecond), w.term, note.Term, note.Peer),
 			[]raft.NodeID{w.leader, note.Peer}, a.event)

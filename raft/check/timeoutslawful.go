@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // checkTimeoutReset checks that a server had a valid reason to reset its election timeout (Figure
@@ -16,22 +17,22 @@ func (c *Checker) checkTimeoutReset(n *node, note *raft.Note) {
 		n.heard = leaderContact{note.Peer, n.term, c.now}
 		switch l := c.facts.leaderOf(n.term); {
 		case l == nil && !c.facts.forgotten(n.term):
-			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
+			c.violate(timeoutsLawful, n, fmt.Sprintf("%v reset its election timeout for %v, "+
 				"and nobody leads term %d.", n.id, note.Peer, n.term), []raft.NodeID{note.Peer})
 		case l != nil && l.id != note.Peer && !c.alsoLeads(note.Peer, n.term):
-			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
+			c.violate(timeoutsLawful, n, fmt.Sprintf("%v reset its election timeout for %v, "+
 				"and %v leads term %d.", n.id, note.Peer, l.id, n.term),
 				[]raft.NodeID{note.Peer, l.id}, l.event)
 		}
 	case raft.WhyGrantedVote:
 		if n.votedAt != c.now {
-			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
+			c.violate(timeoutsLawful, n, fmt.Sprintf("%v reset its election timeout for %v, "+
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
 	case raft.WhyPromised: // the server was asked to campaign, but must wait for a lease to expire
 	case raft.WhyYielded:
 		if n.preVoted != c.now {
-			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout for %v, "+
+			c.violate(timeoutsLawful, n, fmt.Sprintf("%v reset its election timeout for %v, "+
 				"and has not given it a vote.", n.id, note.Peer), []raft.NodeID{note.Peer})
 		}
 	case raft.WhyVoteSaved, raft.WhyUnquiesced: // the election timer was not running
@@ -40,7 +41,7 @@ func (c *Checker) checkTimeoutReset(n *node, note *raft.Note) {
 	default:
 		if c.timerMustRun(n, was) {
 			left := int64((was - c.now) / raft.Millisecond)
-			c.violate(timeoutsLawful, n, say.Textf("%v reset its election timeout %d ms "+
+			c.violate(timeoutsLawful, n, fmt.Sprintf("%v reset its election timeout %d ms "+
 				"before its end because %s.", n.id, left, note.Why.String()), nil)
 		}
 	}

@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -15,7 +16,7 @@ func (c *Checker) voted(n *node, term raft.Term, candidate raft.NodeID) {
 	case 0:
 		n.putVote(vote{term: term, candidate: candidate, event: c.at, doubtful: n.doubtful})
 	default:
-		c.violate(votesKept, n, say.Textf("%v voted in term %d for %v and for %v.", n.id, term,
+		c.violate(votesKept, n, fmt.Sprintf("%v voted in term %d for %v and for %v.", n.id, term,
 			was.candidate, candidate), []raft.NodeID{was.candidate, candidate}, was.event)
 	}
 }
@@ -27,8 +28,8 @@ func (c *Checker) voteLeaves(n *node, term raft.Term, candidate raft.NodeID) {
 		return
 	}
 	v, _ := n.votedFor(term)
-	c.violate(votesKept, n, say.Textf("%v sent its vote for %v in term %d, but had saved term %d "+
-		"with a vote for %v.", n.id, candidate, term, n.savedTerm, n.savedVote),
+	c.violate(votesKept, n, fmt.Sprintf("%v sent its vote for %v in term %d, but had saved term "+
+		"%d with a vote for %v.", n.id, candidate, term, n.savedTerm, n.savedVote),
 		[]raft.NodeID{candidate}, v.event)
 }
 
@@ -36,7 +37,7 @@ func (c *Checker) voteLeaves(n *node, term raft.Term, candidate raft.NodeID) {
 func (c *Checker) ownVoteCounts(n *node) {
 	n.voteLeft(n.term)
 	if !n.voteSaved(n.term, n.id) {
-		c.violate(votesKept, n, say.Textf("%v became leader of term %d before its own vote was "+
+		c.violate(votesKept, n, fmt.Sprintf("%v became leader of term %d before its own vote was "+
 			"saved: its disk has term %d with a vote for %v.", n.id, n.term, n.savedTerm,
 			n.savedVote), nil)
 	}
@@ -50,7 +51,7 @@ func (n *node) lostTermOrVote(s *trace.Started) lostLog {
 	case s.Term < n.floor.term:
 		return lostLog{olderTermText(n.id, n.floor.term, s.Term), n.floor.by}
 	case s.Term == n.savedTerm && n.savedVote != 0 && s.Vote != n.savedVote:
-		return lostLog{say.Textf(
+		return lostLog{fmt.Sprintf(
 			"%v had saved its vote for %v in term %d and came back with a vote for %v.",
 			n.id, n.savedVote, n.savedTerm, s.Vote), n.savedBy}
 	}

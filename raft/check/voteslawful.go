@@ -1,8 +1,9 @@
 package check
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -24,7 +25,7 @@ func (c *Checker) voteRequestLeaves(n *node, m *raft.Message, r *raft.RequestVot
 	if n.term == m.Term && (n.role == raft.Candidate && !r.Pre ||
 		n.role == raft.PreCandidate && r.Pre) {
 		if last := n.log.last(); r.LastIndex != last.Index || r.LastTerm != last.Term {
-			c.violate(votesLawful, n, say.Textf("%v asks for votes in term %d with a log that "+
+			c.violate(votesLawful, n, fmt.Sprintf("%v asks for votes in term %d with a log that "+
 				"ends at index %d of term %d, and it ends at index %d of term %d.", n.id, r.ForTerm,
 				r.LastIndex, r.LastTerm, last.Index, last.Term), nil)
 		}
@@ -55,7 +56,7 @@ func (c *Checker) voteIsLawful(n *node, term raft.Term, candidate raft.NodeID) {
 		a.lastTerm == own.Term && a.index >= own.Index {
 		return
 	}
-	c.violate(votesLawful, n, say.Textf("%v voted in term %d for %v, whose log ends at index %d "+
+	c.violate(votesLawful, n, fmt.Sprintf("%v voted in term %d for %v, whose log ends at index %d "+
 		"of term %d, although its own ends at index %d of term %d.", n.id, term, candidate, a.index,
 		a.lastTerm, own.Index, own.Term), []raft.NodeID{candidate}, a.event)
 }

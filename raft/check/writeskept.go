@@ -1,10 +1,10 @@
 package check
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -25,11 +25,11 @@ func (c *Checker) acknowledged(o raft.Outcome, i raft.Index, t raft.Term, by raf
 	k := c.facts.chosenAt(i)
 	switch {
 	case k < 0 && i > c.facts.high() && !c.facts.gap:
-		c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
+		c.violate(writesKept, n, fmt.Sprintf("A client was told that entry %d of term %d is "+
 			"committed, but nothing after entry %d is committed.", i, t, c.facts.high()), nil)
 	case k >= 0 && c.facts.chosen[k].term != 0 && c.facts.chosen[k].term != t:
 		r := &c.facts.chosen[k]
-		c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
+		c.violate(writesKept, n, fmt.Sprintf("A client was told that entry %d of term %d is "+
 			"committed, but %v had committed an entry of term %d in its place.", i, t, r.by,
 			r.term),
 			[]raft.NodeID{r.by}, r.event)
@@ -42,7 +42,7 @@ func (c *Checker) acknowledged(o raft.Outcome, i raft.Index, t raft.Term, by raf
 func (c *Checker) ackedOverwritten(n *node, at raft.Index, term raft.Term) {
 	for k := range slices.Backward(c.facts.acked) {
 		if a := &c.facts.acked[k]; a.index == at && a.term != term {
-			c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is "+
+			c.violate(writesKept, n, fmt.Sprintf("A client was told that entry %d of term %d is "+
 				"committed, but %v committed an entry of term %d in its place.", at, a.term, n.id,
 				term), nil, a.event)
 			return
@@ -64,7 +64,7 @@ func (c *Checker) ackedLost(n *node, r *chosenRun) {
 	if lost == nil {
 		return
 	}
-	c.violate(writesKept, n, say.Textf("A client was told that entry %d of term %d is committed, "+
-		"but %v leads term %d without it.", lost.index, lost.term, n.id, n.term),
+	c.violate(writesKept, n, fmt.Sprintf("A client was told that entry %d of term %d is "+
+		"committed, but %v leads term %d without it.", lost.index, lost.term, n.id, n.term),
 		[]raft.NodeID{r.by}, []trace.EventID{lost.event, n.ledBy}...)
 }

@@ -2,6 +2,7 @@ package export
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/downcause"
@@ -9,7 +10,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -87,13 +87,13 @@ func (r *Recording) again() (k scenario.Case, end tally, err error) {
 	h := &r.header
 	switch {
 	case h.Engine == trace.LabEngine:
-		return k, end, say.Errorf("the recording does not contain the program that it ran; to run "+
+		return k, end, fmt.Errorf("the recording does not contain the program that it ran; to run "+
 			"it again, use 'raftarium lab' with --seed %d", h.Seed)
 	case h.Kind != trace.Simulation || !strings.HasPrefix(h.URI, "sim:"):
 		return k, end, errors.New("only a simulation can be run again, and this is a recording " +
 			"of a live cluster")
 	case h.Rules != sim.Version:
-		return k, end, say.Errorf("it was recorded with version %d of the simulation, and this is "+
+		return k, end, fmt.Errorf("it was recorded with version %d of the simulation, and this is "+
 			"version %d: the same actions would make another run", h.Rules, sim.Version)
 	}
 	if end, err = r.count(); err != nil {

@@ -1,10 +1,10 @@
 package export
 
 import (
+	"fmt"
 	"io"
 	"strings"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/ndjson"
 )
@@ -45,7 +45,7 @@ func Named(name string) (Format, error) {
 		}
 		names = append(names, f.Name)
 	}
-	return Format{}, say.Errorf("there is no format %q; there are %s", name,
+	return Format{}, fmt.Errorf("there is no format %q; there are %s", name,
 		strings.Join(names, ", "))
 }
 
@@ -53,7 +53,7 @@ func Named(name string) (Format, error) {
 // where it cannot be read, or is that of w.
 func (f *Format) Write(w io.Writer, r *Recording) error {
 	if err := f.write(w, r); err != nil {
-		return say.Errorf("writing a recording as %s: %w", f.Name, err)
+		return fmt.Errorf("writing a recording as %s: %w", f.Name, err)
 	}
 	return nil
 }

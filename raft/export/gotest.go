@@ -1,11 +1,11 @@
 package export
 
 import (
+	"fmt"
 	"io"
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -19,7 +19,7 @@ func writeTest(w io.Writer, r *Recording) error {
 	if err != nil {
 		return err
 	}
-	_, err = io.WriteString(w, say.Textf(testText, titleOf(&r.header, &end),
+	_, err = io.WriteString(w, fmt.Sprintf(testText, titleOf(&r.header, &end),
 		literal(r.address()), end.events, trace.HashText(end.hash), list(end.broken)))
 	return err
 }

@@ -5,9 +5,9 @@ package export
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/ndjson"
 )
@@ -42,9 +42,9 @@ func Open(data []byte) (*Recording, error) {
 	if err := src.Trim(); err != nil {
 		var ev trace.Event
 		if r.Events().Next(&ev) != nil {
-			return nil, say.Errorf("nothing of the recording but its header can be read: %w", err)
+			return nil, fmt.Errorf("nothing of the recording but its header can be read: %w", err)
 		}
-		r.lost = say.Textf("The recording is not whole: %v. What stands before is here.", err)
+		r.lost = fmt.Sprintf("The recording is not whole: %v. What stands before is here.", err)
 	}
 	return r, nil
 }
@@ -55,7 +55,7 @@ func openLines(data []byte) (*Recording, error) {
 	last := bytes.LastIndexByte(data, '\n') + 1
 	if last < len(data) && last > 0 && !ndjson.Whole(data[last:]) {
 		r.lines = data[:last]
-		r.lost = say.Textf("The recording is not whole: the line at byte %d is cut off. What "+
+		r.lost = fmt.Sprintf("The recording is not whole: the line at byte %d is cut off. What "+
 			"stands before is here.", last)
 	}
 	n, err := ndjson.NewReader(bytes.NewReader(r.lines))

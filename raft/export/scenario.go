@@ -1,11 +1,11 @@
 package export
 
 import (
+	"fmt"
 	"io"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -28,25 +28,26 @@ func writeScenario(w io.Writer, r *Recording) error {
 	if err != nil {
 		// The parser names a file, which does not exist here.
 		why := strings.TrimPrefix(err.Error(), scriptName+".txt: ")
-		return say.Errorf("the run does not fit into a script, so export it as a Go test: %s", why)
+		return fmt.Errorf("the run does not fit into a script, so export it as a Go test: %s", why)
 	}
 	_, err = io.WriteString(w, comparison(&played, &end)+text)
 	return err
 }
 
 func titleOf(h *trace.Header, end *tally) string {
-	return say.Textf("A recorded run of %s, seed %d", world.Moment(end.at), h.Seed)
+	return fmt.Sprintf("A recorded run of %s, seed %d", world.Moment(end.at), h.Seed)
 }
 
 // comparison returns a comment that says how a script's run relates to the recorded one.
 func comparison(played, recorded *tally) string {
 	switch {
 	case played.hash == recorded.hash:
-		return say.Textf("# With version %d of the simulation its first %d events have the hash\n"+
-			"# %s, as in the recording.\n", sim.Version, recorded.events,
+		return fmt.Sprintf(
+			"# With version %d of the simulation its first %d events have the hash\n"+
+				"# %s, as in the recording.\n", sim.Version, recorded.events,
 			trace.HashText(recorded.hash))
 	case played.scriptHash == recorded.scriptHash:
-		return say.Textf("# With version %d of the simulation its first %d events are those of\n"+
+		return fmt.Sprintf("# With version %d of the simulation its first %d events are those of\n"+
 			"# the recording, except that each random crash is a kill, and a browser store\n"+
 			"# is a file store.\n", sim.Version, recorded.events)
 	}

@@ -1,9 +1,10 @@
 package host
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // For a machine.BatchApplier, a Job has either queries or one batch, which a snapshot may follow. A
@@ -74,7 +75,7 @@ func (h *Host) applyInline(e raft.Entry) []byte {
 func applyBatch(m machine.StateMachine, entries []raft.Entry, last machine.Position) [][]byte {
 	results := m.(machine.BatchApplier).ApplyBatch(entries, last)
 	if len(results) != len(entries) {
-		panic(say.Errorf("ApplyBatch returned %d results for %d entries", len(results),
+		panic(fmt.Errorf("ApplyBatch returned %d results for %d entries", len(results),
 			len(entries)))
 	}
 	return results

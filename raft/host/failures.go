@@ -2,9 +2,9 @@ package host
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // The node stops if the state machine fails to apply an entry or to restore an installed snapshot,
@@ -59,12 +59,12 @@ func (h *Host) reportFailure(index raft.Index, err error) {
 
 func (h *Host) applyFailed(index raft.Index, err error) {
 	h.reportFailure(index, err)
-	where := say.Textf("at entry %d", index)
+	where := fmt.Sprintf("at entry %d", index)
 	if size := h.backlog.job.batchSize; size > 1 {
-		where = say.Textf("in the batch of entries %d to %d", index, index+raft.Index(size-1))
+		where = fmt.Sprintf("in the batch of entries %d to %d", index, index+raft.Index(size-1))
 	}
 	h.breakDown(raft.Broken{Node: h.cfg.ID,
-		What: say.Textf("its state machine failed %s: %v", where, err)})
+		What: fmt.Sprintf("its state machine failed %s: %v", where, err)})
 }
 
 // protect calls f, and converts a panic into an error.

@@ -1,8 +1,9 @@
 package host
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -113,7 +114,7 @@ func (h *Host) answer(a *raft.Answer, results []result) {
 		res.data = executor.Result(a.Ref)
 	case r.kind == raft.InputPropose && (len(results) == 0 || a.Index < h.out.Apply[0].Index ||
 		a.Index-h.out.Apply[0].Index >= raft.Index(len(results))):
-		panic(raft.Broken{Node: h.cfg.ID, What: say.Textf("it answered for entry %d, which is "+
+		panic(raft.Broken{Node: h.cfg.ID, What: fmt.Sprintf("it answered for entry %d, which is "+
 			"not being applied", a.Index)})
 	case r.kind == raft.InputPropose:
 		res = results[a.Index-h.out.Apply[0].Index]

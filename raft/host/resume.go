@@ -1,9 +1,10 @@
 package host
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // A machine.Resumer may start with a state that is ahead of the snapshot (Options.Resume). The core
@@ -74,7 +75,7 @@ func (h *Host) skipApplied() {
 	// state.
 	at, _ := h.node.MarkAt(h.resumed.Index)
 	if at != h.resumed {
-		h.breakDown(raft.Broken{Node: h.cfg.ID, What: say.Textf("its state machine had applied "+
+		h.breakDown(raft.Broken{Node: h.cfg.ID, What: fmt.Sprintf("its state machine had applied "+
 			"entry %d before the start, but the leader's log does not have that entry; start the "+
 			"server again to reset the machine", h.resumed.Index)})
 		return

@@ -1,11 +1,11 @@
 package host
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // receive queues a message for the core. If the message completes a snapshot, the machine first
@@ -51,7 +51,7 @@ func (a *incomingSnapshot) try(m machine.StateMachine, env Env,
 	index := c.Snapshot.Index
 	from, err := a.open(env, c)
 	if err != nil {
-		return nil, say.Errorf("reading the snapshot at %d, which has come in: %w", index, err)
+		return nil, fmt.Errorf("reading the snapshot at %d, which has come in: %w", index, err)
 	}
 	defer from.close() //nolint:errcheck // it was only read
 	var prepared *resource
@@ -66,12 +66,12 @@ func (a *incomingSnapshot) try(m machine.StateMachine, env Env,
 	})
 	switch unread := from.drain(); {
 	case unread != nil:
-		return nil, say.Errorf("reading the snapshot at %d, which has come in: %w", index, unread)
+		return nil, fmt.Errorf("reading the snapshot at %d, which has come in: %w", index, unread)
 	case from.crc != c.Snapshot.CRC:
-		return nil, say.Errorf("restoring the snapshot at %d: its bytes are not those that were "+
+		return nil, fmt.Errorf("restoring the snapshot at %d: its bytes are not those that were "+
 			"sent", index)
 	case err != nil:
-		return nil, say.Errorf("restoring the snapshot at %d: %w", index, err)
+		return nil, fmt.Errorf("restoring the snapshot at %d: %w", index, err)
 	}
 	return prepared, nil
 }

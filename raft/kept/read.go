@@ -2,10 +2,10 @@ package kept
 
 import (
 	"encoding/binary"
+	"fmt"
 	"hash/crc32"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -22,12 +22,12 @@ func read(b []byte) (f file, err error) {
 	body, b, ok := next(b)
 	if !ok {
 		if body != nil {
-			return f, say.Errorf("its first record is damaged")
+			return f, fmt.Errorf("its first record is damaged")
 		}
 		return f, nil
 	}
 	if len(body) == 0 || body[0] != form {
-		return f, say.Errorf("another version of this page has written it")
+		return f, fmt.Errorf("another version of this page has written it")
 	}
 	r := reader{b: body[1:]}
 	generation := r.number()
@@ -65,7 +65,7 @@ type reader struct {
 
 func (r *reader) fail() {
 	if r.err == nil {
-		r.err, r.b = say.Errorf("a record of it makes no sense"), nil
+		r.err, r.b = fmt.Errorf("a record of it makes no sense"), nil
 	}
 }
 

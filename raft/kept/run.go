@@ -1,10 +1,11 @@
 package kept
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/internal/prelude"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -42,7 +43,7 @@ func Open(address string, find func(name string) Files, tell func(string)) (*Run
 	s := &store{tell: tell}
 	var stored []raft.Entry
 	r, err := branch.Revive(address, func(cfg *sim.Config) ([]sim.Disk, error) {
-		s.files = find(say.Textf("%d-%d-%s-%s", cfg.Nodes, cfg.Seed, cfg.Machine, cfg.Scenario))
+		s.files = find(fmt.Sprintf("%d-%d-%s-%s", cfg.Nodes, cfg.Seed, cfg.Machine, cfg.Scenario))
 		disks, err := s.open()
 		stored = prelude.Newest(disks)
 		return disks, err
@@ -91,6 +92,6 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 
 // Link implements trace.Sharer: it refuses.
 func (r *Run) Link(trace.Position) (string, error) {
-	return "", say.Errorf("this run goes on with disks that only this browser has, so a link " +
+	return "", fmt.Errorf("this run goes on with disks that only this browser has, so a link " +
 		"would lead others to another run: save it as a file, or choose the file store")
 }

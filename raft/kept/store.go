@@ -1,7 +1,8 @@
 package kept
 
 import (
-	"github.com/raftarium/raftarium/raft/say"
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -33,7 +34,7 @@ func (s *store) open() ([]sim.Disk, error) {
 		}
 	}
 	if best.generation == 0 && bad != nil {
-		return nil, say.Errorf("what this browser keeps of this cluster cannot be read: %w. Wipe "+
+		return nil, fmt.Errorf("what this browser keeps of this cluster cannot be read: %w. Wipe "+
 			"it to begin anew", bad)
 	}
 	if best.cut {

@@ -2,9 +2,9 @@ package machine
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // The limits of a batch. The machine does not enforce them, so the server must check them before it
@@ -91,17 +91,17 @@ func DecodeBatch(from []byte) (b Batch, err error) {
 		return b, errShort
 	}
 	if Op(from[0]) != OpBatch {
-		return b, say.Errorf("operation %d is not a batch", from[0])
+		return b, fmt.Errorf("operation %d is not a batch", from[0])
 	}
 	count, n := binary.Uvarint(from[1:])
 	if n <= 0 || count > uint64(len(from)-1-n)/2 { // an encoded write has at least two bytes
-		return b, say.Errorf("reading the number of writes: %w", errShort)
+		return b, fmt.Errorf("reading the number of writes: %w", errShort)
 	}
 	from = from[1+n:]
 	b.Writes = make([]Write, count)
 	for i := range b.Writes {
 		if from, err = b.Writes[i].decode(from); err != nil {
-			return b, say.Errorf("reading write %d: %w", i+1, err)
+			return b, fmt.Errorf("reading write %d: %w", i+1, err)
 		}
 	}
 	b.Session, b.Seq, err = takeSession(from)
@@ -116,7 +116,7 @@ func (w *Write) decode(b []byte) (rest []byte, err error) {
 	head := b[0]
 	w.If, w.Delete = Condition(head&conditionBits), head&deleteBit != 0
 	if w.If > IfEquals || head > conditionBits|deleteBit {
-		return nil, say.Errorf("its kind, %d, is unknown", head)
+		return nil, fmt.Errorf("its kind, %d, is unknown", head)
 	}
 	if w.Key, b, err = takeText(b[1:]); err != nil {
 		return nil, err

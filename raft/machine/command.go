@@ -3,9 +3,9 @@ package machine
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Op is the operation of a key-value command. The values must not change, because they are stored
@@ -132,18 +132,18 @@ func readCommand(b []byte) (c command, err error) {
 	}
 	c.op, c.ttl = Op(b[0]), e.ttl
 	if !c.op.hasKey() {
-		return c, say.Errorf("operation %d is unknown", b[0])
+		return c, fmt.Errorf("operation %d is unknown", b[0])
 	}
 
 	if c.key, b, err = cutText(b[1:]); err != nil {
-		return c, say.Errorf("reading the key: %w", err)
+		return c, fmt.Errorf("reading the key: %w", err)
 	}
 	if c.value, b, err = cutText(b); err != nil {
-		return c, say.Errorf("reading the value: %w", err)
+		return c, fmt.Errorf("reading the value: %w", err)
 	}
 	if c.op == OpCAS || c.op == OpRenew {
 		if c.expect, b, err = cutText(b); err != nil {
-			return c, say.Errorf("reading the expected value: %w", err)
+			return c, fmt.Errorf("reading the expected value: %w", err)
 		}
 	}
 
@@ -165,7 +165,7 @@ func takeSession(b []byte) (id [16]byte, seq uint64, err error) {
 		return id, 0, nil
 	}
 	if len(b) < 17 {
-		return id, 0, say.Errorf("reading the session: %w", errShort)
+		return id, 0, fmt.Errorf("reading the session: %w", errShort)
 	}
 	copy(id[:], b)
 	seq, n := binary.Uvarint(b[16:])

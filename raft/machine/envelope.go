@@ -3,9 +3,9 @@ package machine
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // An encoded Command or Batch can have two prefixes, in this order. Releases 0.1 and 0.2 support
@@ -30,7 +30,7 @@ func openEnvelope(b []byte) (e envelope, err error) {
 	if len(b) > 0 && Op(b[0]) == OpGuard {
 		b, e.since, e.guarded = Unguard(b)
 		if !e.guarded {
-			return e, say.Errorf("reading the guard: %w", errShort)
+			return e, fmt.Errorf("reading the guard: %w", errShort)
 		}
 	}
 	if len(b) > 0 && Op(b[0]) == OpTTL {

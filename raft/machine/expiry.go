@@ -2,9 +2,9 @@ package machine
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Keys that expire. The machine has no clock: it stores each key's TTL and the index at which the
@@ -103,7 +103,7 @@ func decodeExpire(b []byte) (due []Expiry, err error) {
 	for r := (reader{rest: b[1:]}); len(r.rest) > 0; {
 		due = append(due, Expiry{Key: string(r.text()), Renewed: raft.Index(r.number())})
 		if r.err != nil {
-			return nil, say.Errorf("reading expired key %d: %w", len(due), r.err)
+			return nil, fmt.Errorf("reading expired key %d: %w", len(due), r.err)
 		}
 	}
 	return due, nil

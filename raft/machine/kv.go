@@ -1,8 +1,9 @@
 package machine
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // KV is a map of keys to values, with sessions that make a repeated command harmless.
@@ -86,7 +87,7 @@ func (kv *KV) Apply(e raft.Entry) []byte {
 	kv.level = max(kv.level, LevelOf(e.Data))
 	result, err := kv.apply(e.Data)
 	if err != nil {
-		return Result{Err: say.Textf("entry %d: %v", e.Index, err)}.Encode()
+		return Result{Err: fmt.Sprintf("entry %d: %v", e.Index, err)}.Encode()
 	}
 	return result
 }
@@ -136,14 +137,14 @@ func (kv *KV) Read(query []byte) []byte {
 	case err != nil:
 		return unreadable(err)
 	case c.op != OpGet:
-		return Result{Err: say.Textf("a %s is not a read", c.op.String())}.Encode()
+		return Result{Err: fmt.Sprintf("a %s is not a read", c.op.String())}.Encode()
 	}
 	value, found := kv.values.get(c.key)
 	return encodeResult(Result{Done: true, Found: found, TTL: kv.ttl(c.key)}, value)
 }
 
 func unreadable(query error) []byte {
-	return Result{Err: say.Textf("the query cannot be read: %v", query)}.Encode()
+	return Result{Err: fmt.Sprintf("the query cannot be read: %v", query)}.Encode()
 }
 
 func (kv *KV) do(c *command) Result {

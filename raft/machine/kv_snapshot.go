@@ -1,10 +1,10 @@
 package machine
 
 import (
+	"fmt"
 	"io"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 var (
@@ -134,7 +134,7 @@ func readKV(r *reader) (*replicated, error) {
 		}
 	}
 	if err := r.end(); err != nil {
-		return nil, say.Errorf("restoring the kv machine: %w", err)
+		return nil, fmt.Errorf("restoring the kv machine: %w", err)
 	}
 	return kv, nil
 }

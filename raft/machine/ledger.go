@@ -2,10 +2,10 @@ package machine
 
 import (
 	"encoding/binary"
+	"fmt"
 	"io"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Ledger is DLedger's machine: the ledger is the log. Bodies stay in the log alone and are read
@@ -86,7 +86,7 @@ func (l *Ledger) restore(r *reader) error {
 	fresh := Ledger{first: raft.Index(r.number()), last: raft.Index(r.number()),
 		bodies: r.number(), pos: r.number()}
 	if err := r.end(); err != nil {
-		return say.Errorf("restoring the ledger: %w", err)
+		return fmt.Errorf("restoring the ledger: %w", err)
 	}
 	*l = fresh
 	return nil

@@ -2,10 +2,10 @@ package machine
 
 import (
 	"encoding/binary"
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // The limits of one page of a listing.
@@ -76,9 +76,9 @@ func DecodeList(b []byte) (l List, err error) {
 	case len(b) < 2:
 		return l, errShort
 	case Op(b[0]) != OpList:
-		return l, say.Errorf("operation %d is not a list", b[0])
+		return l, fmt.Errorf("operation %d is not a list", b[0])
 	case b[1] > listNoValues|listTTLs:
-		return l, say.Errorf("its flags, %d, are unknown", b[1])
+		return l, fmt.Errorf("its flags, %d, are unknown", b[1])
 	}
 
 	l.NoValues, l.TTLs = b[1]&listNoValues != 0, b[1]&listTTLs != 0
@@ -99,7 +99,7 @@ func DecodeList(b []byte) (l List, err error) {
 	}
 
 	if len(b) > 0 {
-		return l, say.Errorf("%d extra bytes after its end", len(b))
+		return l, fmt.Errorf("%d extra bytes after its end", len(b))
 	}
 	return l, nil
 }
@@ -135,7 +135,7 @@ func DecodePage(b []byte) (p Page, err error) {
 		// Page.Encode encodes an error as a Result.
 		r, err := DecodeResult(b)
 		if err == nil && r.Err == "" {
-			err = say.Errorf("the answer to a list begins with %d", b[0])
+			err = fmt.Errorf("the answer to a list begins with %d", b[0])
 		}
 		return Page{Err: r.Err}, err
 	}

@@ -1,8 +1,9 @@
 package machine
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Peek decodes only the operation, TTL, key and value of an encoded Command, and ignores the
@@ -32,7 +33,7 @@ func Peek(command string) (c Command, err error) {
 	}
 	c.Op = Op(command[0])
 	if !c.Op.hasKey() {
-		return c, say.Errorf("operation %d is unknown", command[0])
+		return c, fmt.Errorf("operation %d is unknown", command[0])
 	}
 
 	rest := command[1:]

@@ -3,9 +3,8 @@ package machine
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 	"io"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // reader reads values from a snapshot. After the first error all values are zero. Texts are valid
@@ -87,7 +86,7 @@ func (r *reader) end() error {
 		extra, r.rest = extra+len(r.rest), nil
 	}
 	if r.err == nil && extra > 0 {
-		r.err = say.Errorf("%d extra bytes after its end", extra)
+		r.err = fmt.Errorf("%d extra bytes after its end", extra)
 	}
 	return r.err
 }

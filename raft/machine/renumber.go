@@ -2,9 +2,9 @@ package machine
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Renumbering moves a KV's snapshot to a higher log index, together with the entries that follow
@@ -38,7 +38,7 @@ func (r Renumbering) Snapshot(start []byte) ([]byte, error) {
 	format := in.format()
 	in.number() // the applied index
 	if in.err != nil {
-		return nil, say.Errorf("reading the snapshot of the kv machine: %w", in.err)
+		return nil, fmt.Errorf("reading the snapshot of the kv machine: %w", in.err)
 	}
 	return append(binary.AppendUvarint([]byte(format), uint64(r.To)), in.rest...), nil
 }

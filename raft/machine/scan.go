@@ -1,9 +1,8 @@
 package machine
 
 import (
+	"fmt"
 	"io"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // ScanKV reads a snapshot of a KV in constant memory. It accepts exactly the snapshots that
@@ -29,7 +28,7 @@ func ScanKV(snapshot io.Reader, visit func(key []byte)) (sessions, expiring uint
 		}
 	}
 	if err := r.end(); err != nil {
-		return 0, 0, say.Errorf("reading the snapshot of the kv machine: %w", err)
+		return 0, 0, fmt.Errorf("reading the snapshot of the kv machine: %w", err)
 	}
 	return sessions, expiring, nil
 }

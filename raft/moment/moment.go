@@ -14,6 +14,7 @@ package moment
 
 import (
 	"cmp"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -23,7 +24,6 @@ import (
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/internal/prelude"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -55,7 +55,7 @@ func Open(address string, k *trace.KeyFrame) (*Run, error) {
 	}
 	r, err := branch.Resume(address, func(cfg *sim.Config) ([]sim.Disk, error) {
 		if last := m.members[len(m.members)-1]; int(last) != cfg.Nodes {
-			return nil, say.Errorf("the moment has servers up to %v, and the address %d", last,
+			return nil, fmt.Errorf("the moment has servers up to %v, and the address %d", last,
 				cfg.Nodes)
 		}
 		return m.disks(cfg.Machine)
@@ -102,7 +102,7 @@ func (r *Run) Fork(at trace.Position) (trace.Source, error) {
 // Link implements trace.Sharer. It always returns an error, because the initial state does not fit
 // into a URL.
 func (r *Run) Link(trace.Position) (string, error) {
-	return "", say.Errorf("this run is a copy of another cluster, which does not fit into a " +
+	return "", fmt.Errorf("this run is a copy of another cluster, which does not fit into a " +
 		"link: save it as a file")
 }
 
@@ -120,7 +120,7 @@ type moment struct {
 // snapshot.
 func (m *moment) read(bodies []raft.Entry) error {
 	if m.state == nil || len(m.state.Nodes) == 0 {
-		return say.Errorf("no server is known at this moment")
+		return fmt.Errorf("no server is known at this moment")
 	}
 
 	m.bodies = map[raft.Index][]raft.Entry{}
@@ -141,7 +141,7 @@ func (m *moment) read(bodies []raft.Entry) error {
 		}
 	}
 	if newest == nil {
-		return say.Errorf("nothing is known of any server at this moment")
+		return fmt.Errorf("nothing is known of any server at this moment")
 	}
 	slices.Sort(m.members)
 

@@ -1,9 +1,10 @@
 package museum
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim/swarm"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -61,7 +62,7 @@ const aftermath = 5 * raft.Second
 func (e *Exhibit) End() (*Finding, error) {
 	f, err := find(e.Run, e.Tale.Check, aftermath)
 	if err == nil && f == nil {
-		err = say.Errorf("museum: %s never breaks %s", e.Bug.Name, e.Tale.Check)
+		err = fmt.Errorf("museum: %s never breaks %s", e.Bug.Name, e.Tale.Check)
 	}
 	return f, err
 }

@@ -5,9 +5,9 @@ package museum
 
 import (
 	"embed"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
@@ -30,7 +30,7 @@ func All() ([]Exhibit, error) {
 		}
 		text, err := files.ReadFile("runs/" + m.Name + ".txt")
 		if err != nil {
-			return nil, say.Errorf("museum: nothing shows the bug %s: %w", m.Name, err)
+			return nil, fmt.Errorf("museum: nothing shows the bug %s: %w", m.Name, err)
 		}
 		run, err := scenario.Parse(m.Name, string(text))
 		if err != nil {

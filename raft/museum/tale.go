@@ -1,13 +1,13 @@
 package museum
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/bugstories"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Tale holds the texts that explain a historical bug on the page. They are written in plain
@@ -56,11 +56,11 @@ func TaleOf(m *mutant.Mutant) (t Tale, err error) {
 	_, lines := bugstories.Of(m.Name)
 	for _, line := range lines {
 		if err := t.add(line); err != nil {
-			return t, say.Errorf("museum: the tale of %s: %w", m.Name, err)
+			return t, fmt.Errorf("museum: the tale of %s: %w", m.Name, err)
 		}
 	}
 	if t.Heading == "" {
-		return t, say.Errorf("museum: there is no tale of %s", m.Name)
+		return t, fmt.Errorf("museum: there is no tale of %s", m.Name)
 	}
 	t.Wrong = m.Title + " " + t.Risk
 	return t, nil
@@ -72,7 +72,7 @@ func (t *Tale) add(line string) error {
 	millis, isTime := strings.CutSuffix(key, " ms")
 	switch {
 	case text == "":
-		return say.Errorf("%q has no text", line)
+		return fmt.Errorf("%q has no text", line)
 	case key == "name":
 		t.Heading = text
 	case key == "then":
@@ -92,7 +92,7 @@ func (t *Tale) add(line string) error {
 	case isTime:
 		at, err := strconv.ParseUint(millis, 10, 32)
 		if err != nil {
-			return say.Errorf("%q is not a number of milliseconds", millis)
+			return fmt.Errorf("%q is not a number of milliseconds", millis)
 		}
 		t.Start, t.Watch = raft.Time(at)*raft.Millisecond, text
 	default:

@@ -6,11 +6,11 @@
 package mutant
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 )
 
@@ -59,7 +59,7 @@ func (m *Mutant) Break(cfg *sim.Config) {
 func Break(name string, cfg *sim.Config) error {
 	m, ok := Named(name)
 	if !ok {
-		return say.Errorf("bug=%s: the museum has no bug of that name", name)
+		return fmt.Errorf("bug=%s: the museum has no bug of that name", name)
 	}
 	m.Break(cfg)
 	return nil

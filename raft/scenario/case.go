@@ -1,9 +1,10 @@
 package scenario
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -44,7 +45,7 @@ func Breaks(property string) Judge {
 func Record(cfg sim.Config, until raft.Time, judge Judge) (k Case, failed bool, err error) {
 	c, err := sim.New(cfg)
 	if err != nil {
-		return Case{}, false, say.Errorf("recording a run: %w", err)
+		return Case{}, false, fmt.Errorf("recording a run: %w", err)
 	}
 	c.KeepActions()
 	fails := judge(c.Header())
@@ -75,7 +76,7 @@ func anyOf(evs []trace.Event, fails func(*trace.Event) bool) (failed bool) {
 func (k *Case) Play(see func([]trace.Event) bool) (events, hash uint64, err error) {
 	c, err := sim.New(k.Config)
 	if err != nil {
-		return 0, 0, say.Errorf("playing a case: %w", err)
+		return 0, 0, fmt.Errorf("playing a case: %w", err)
 	}
 	p := casePlayer{cluster: c, see: see, cut: map[[2]raft.NodeID]bool{}}
 	for i := 0; i < len(k.Actions) && !p.over; i++ {

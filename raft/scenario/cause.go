@@ -6,13 +6,13 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -97,7 +97,7 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 		concernsCandidate := id == k.server || (id == 0 && !surplus)
 		mayWantLeaderDeposed := id == leaderOf(s) && failed.leads == failed.no
 		if !elections || concernsCandidate || mayWantLeaderDeposed {
-			clauses = append(clauses, say.Textf("%v refused to vote for %v because a leader "+
+			clauses = append(clauses, fmt.Sprintf("%v refused to vote for %v because a leader "+
 				`was still active ("preVote off" turns this rule off)`, k.peer, k.server))
 		}
 	}
@@ -105,7 +105,7 @@ func (c *causes) explain(failed *condition, s *trace.State) (clauses []string) {
 	if k := c.deposed; bears(k) && !surplus {
 		wantsAnyLeader := id == 0 && failed.leads
 		if !elections || id == k.server || wantsAnyLeader {
-			clauses = append(clauses, say.Textf(
+			clauses = append(clauses, fmt.Sprintf(
 				"%v stepped down because it heard from no majority "+
 					`("checkQuorum off" prevents that)`, k.server))
 		}
@@ -128,7 +128,7 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 		winnerMatters := elections && (c.asked != 0 || failed.leads)
 		anotherWasAsked := c.asked != 0 && c.asked != k.server
 		if winnerMatters || (anotherWasAsked && !k.acknowledged) {
-			return say.Textf("%v was elected after its timer ran out", k.server)
+			return fmt.Sprintf("%v was elected after its timer ran out", k.server)
 		}
 	}
 
@@ -142,7 +142,7 @@ func (c *causes) timer(failed *condition, s *trace.State) string {
 	concernsTerm := n == nil || n.Term == k.term
 	isWantedLeader := wantsLeader && k.server == failed.server
 	if isLatestTerm && concernsTerm && !isWantedLeader {
-		return say.Textf("%v started term %d after its timer ran out", k.server, k.term)
+		return fmt.Sprintf("%v started term %d after its timer ran out", k.server, k.term)
 	}
 	return ""
 }
@@ -166,7 +166,7 @@ func (p *Player) explain(s *Step) string {
 
 	if line := p.pendingCommand(); s.Kind == Expect && line > 0 && failed.topic != aboutOther &&
 		failed.topic != aboutProperties {
-		clauses = append(clauses, say.Textf(`no time has passed since line %d ("run 100ms" lets `+
+		clauses = append(clauses, fmt.Sprintf(`no time has passed since line %d ("run 100ms" lets `+
 			"it pass)", line))
 	}
 	if broken := brokenBy(p.checker); broken != "" && failed.topic != aboutProperties {
@@ -212,7 +212,7 @@ func (p *Player) sentLater(cmd *trace.Command) string {
 	for {
 		events, happened := future.Step(now+maxWait, nil)
 		if slices.ContainsFunc(events, matches) {
-			return say.Textf(`; the next one has not been sent yet ("run %s" before this line `+
+			return fmt.Sprintf(`; the next one has not been sent yet ("run %s" before this line `+
 				"waits for it)", spanText(future.Now()-now+raft.Microsecond))
 		} else if !happened {
 			return ""
@@ -239,7 +239,7 @@ func (p *Player) obstacle(failed *condition, explained bool) string {
 		text = first(server, status.HasNoVote, status.ReachesTooFew, status.LogIsBehind,
 			status.VotesInDoubt)
 		if text == "" && p.causes.asked != server.ID && a.Leader.Leads() && a.Leader != server {
-			text = say.Textf(`%v is a %v ("campaign %v" starts an election)`, server.ID,
+			text = fmt.Sprintf(`%v is a %v ("campaign %v" starts an election)`, server.ID,
 				server.Role, server.ID)
 		}
 	case server.Leads():

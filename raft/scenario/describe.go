@@ -3,12 +3,12 @@ package scenario
 // This file describes the state of servers, for the message of a condition that does not hold.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -23,7 +23,7 @@ func listServers(ids []raft.NodeID) string {
 	if len(ids) <= maxNamed {
 		return wordlist.Servers(ids)
 	}
-	return say.Textf("%v, %v, %v and %d other servers", ids[0], ids[1], ids[2], len(ids)-3)
+	return fmt.Sprintf("%v, %v, %v and %d other servers", ids[0], ids[1], ids[2], len(ids)-3)
 }
 
 // grouped returns one clause for each value that the servers have. clause receives the value and
@@ -61,7 +61,7 @@ func valuesOn(nodes []*trace.NodeState, valueOf func(*trace.NodeState) string) s
 	})
 }
 
-func notStarted(id raft.NodeID) string { return say.Textf("the state of %v is not known", id) }
+func notStarted(id raft.NodeID) string { return fmt.Sprintf("the state of %v is not known", id) }
 
 func describeLeaders(v *view) string {
 	all := leaders(v.state)
@@ -71,7 +71,7 @@ func describeLeaders(v *view) string {
 	slices.SortStableFunc(all, func(a, b *trace.NodeState) int { return int(b.Term) - int(a.Term) })
 	text := describeRole(all[0])
 	for _, n := range all[1:min(len(all), maxGroups)] {
-		text += say.Textf(", and %s of term %d", nameOf(n), n.Term)
+		text += fmt.Sprintf(", and %s of term %d", nameOf(n), n.Term)
 	}
 	return text
 }
@@ -86,11 +86,11 @@ func nameOf(n *trace.NodeState) string {
 func describeRole(n *trace.NodeState) string {
 	switch {
 	case !n.Alive:
-		return say.Textf("%v is down", n.ID)
+		return fmt.Sprintf("%v is down", n.ID)
 	case n.Role == raft.Leader:
-		return say.Textf("%s is the leader of term %d", nameOf(n), n.Term)
+		return fmt.Sprintf("%s is the leader of term %d", nameOf(n), n.Term)
 	}
-	return say.Textf("%s is a %v in term %d", nameOf(n), n.Role, n.Term)
+	return fmt.Sprintf("%s is a %v in term %d", nameOf(n), n.Role, n.Term)
 }
 
 func describeLiveness(nodes []*trace.NodeState) string {
@@ -113,9 +113,9 @@ func describeLiveness(nodes []*trace.NodeState) string {
 func describeVotes(nodes []*trace.NodeState) string {
 	return grouped(nodes, func(n *trace.NodeState) string {
 		if n.Vote == 0 {
-			return say.Textf("did not vote in term %d", n.Term)
+			return fmt.Sprintf("did not vote in term %d", n.Term)
 		}
-		return say.Textf("voted for %v in term %d", n.Vote, n.Term)
+		return fmt.Sprintf("voted for %v in term %d", n.Vote, n.Term)
 	}, func(vote string, ids []raft.NodeID) string { return listServers(ids) + " " + vote })
 }
 
@@ -126,9 +126,9 @@ func describeEquality(nodes []*trace.NodeState) string {
 	}
 
 	end := func(n *trace.NodeState) string {
-		return say.Textf("%d@%d", n.Log.Last().Index, n.Log.Last().Term)
+		return fmt.Sprintf("%d@%d", n.Log.Last().Index, n.Log.Last().Term)
 	}
-	commit := func(n *trace.NodeState) string { return say.Textf("%d", n.Commit) }
+	commit := func(n *trace.NodeState) string { return fmt.Sprintf("%d", n.Commit) }
 	differs := func(of func(*trace.NodeState) string) bool {
 		return slices.ContainsFunc(nodes, func(n *trace.NodeState) bool {
 			return of(n) != of(nodes[0])
@@ -146,7 +146,7 @@ func describeEquality(nodes []*trace.NodeState) string {
 	}
 	for _, n := range nodes {
 		if n.Log.Last() != nodes[0].Log.Last() {
-			return say.Textf("the logs of %v and %v both end at %s, but have different entries",
+			return fmt.Sprintf("the logs of %v and %v both end at %s, but have different entries",
 				nodes[0].ID, n.ID, end(n))
 		}
 	}

@@ -1,10 +1,10 @@
 package scenario
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -61,7 +61,7 @@ func (c *sightings) observe(w *watch, ev *trace.Event, s *trace.State) {
 func (c *sightings) describe(name string, w *watch, line int) string {
 	since := "so far"
 	if line > 0 {
-		since = say.Textf("since line %d", line)
+		since = fmt.Sprintf("since line %d", line)
 	} else if line < 0 {
 		since = "in the given period"
 	}
@@ -69,13 +69,14 @@ func (c *sightings) describe(name string, w *watch, line int) string {
 	case c.matches == 1:
 		return "this happened once " + since
 	case c.matches > 1:
-		return say.Textf("this happened %d times %s", c.matches, since)
+		return fmt.Sprintf("this happened %d times %s", c.matches, since)
 	case c.earlier:
-		return say.Textf("this happened only before line %d, and earlier events do not count", line)
+		return fmt.Sprintf("this happened only before line %d, and earlier events do not count",
+			line)
 	case c.others == 0:
-		return say.Textf("there was no %s event %s", name, since)
+		return fmt.Sprintf("there was no %s event %s", name, since)
 	case w.message() && (w.why == "" || w.why == c.last.why):
-		return say.Textf("only other messages were %s %s", name, since)
+		return fmt.Sprintf("only other messages were %s %s", name, since)
 	}
 	text := strings.TrimSpace(name + " " + c.last.outcome)
 	if c.last.node != 0 && c.last.node != trace.Supervisor && !w.message() {
@@ -87,7 +88,7 @@ func (c *sightings) describe(name string, w *watch, line int) string {
 	if c.last.why != "" {
 		text += " because " + c.last.why
 	}
-	return say.Textf("the last such event was %q", text)
+	return fmt.Sprintf("the last such event was %q", text)
 }
 
 // readEvent parses the name of an event or a note, and the details that it must have.

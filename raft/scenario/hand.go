@@ -1,11 +1,11 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -130,12 +130,12 @@ func messagesText(cmd *trace.Command) string {
 		}
 	}
 	if m := h.Message; !m.None() {
-		words = append(words, say.Textf("message %d of %v", m.N, m.Node))
+		words = append(words, fmt.Sprintf("message %d of %v", m.N, m.Node))
 		if m.Boot != 1 {
-			words = append(words, say.Textf("boot %d", m.Boot))
+			words = append(words, fmt.Sprintf("boot %d", m.Boot))
 		}
 		if h.Copy != 0 {
-			words = append(words, say.Textf("copy %d", h.Copy))
+			words = append(words, fmt.Sprintf("copy %d", h.Copy))
 		}
 	} else {
 		for c, name := range classNames() {

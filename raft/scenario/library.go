@@ -6,9 +6,8 @@ package scenario
 
 import (
 	"embed"
+	"fmt"
 	"slices"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 //go:embed library/*.txt
@@ -74,7 +73,7 @@ func Named(name string) (*Scenario, error) {
 func Source(name string) (string, error) {
 	b, err := files.ReadFile("library/" + name + ".txt")
 	if err != nil {
-		return "", say.Errorf("there is no scenario %q; there are %v", name, say.List(Names()))
+		return "", fmt.Errorf("there is no scenario %q; there are %v", name, Names())
 	}
 	return string(b), nil
 }

@@ -1,11 +1,11 @@
 package scenario
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // line is a line of a scenario in the reading, word by word.
@@ -19,7 +19,7 @@ type line struct {
 }
 
 func (l *line) errorf(format string, args ...any) error {
-	return say.Errorf("%s:%d: %w", l.file, l.number, say.Errorf(format, args...))
+	return fmt.Errorf("%s:%d: %w", l.file, l.number, fmt.Errorf(format, args...))
 }
 
 // peek gives the next word; empty at the end.

@@ -2,11 +2,11 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -17,7 +17,7 @@ import (
 // "NAME:LINE: " if name is the path of a file.
 func Parse(name, text string) (*Scenario, error) {
 	if len(text) > maxText {
-		return nil, say.Errorf("%s: a scenario may have at most %d bytes", fileOf(name), maxText)
+		return nil, fmt.Errorf("%s: a scenario may have at most %d bytes", fileOf(name), maxText)
 	}
 	p := &parser{s: &Scenario{Name: name, Title: name, Config: defaults()}, file: fileOf(name),
 		vocabulary: newVocabulary()}
@@ -49,9 +49,9 @@ func fileOf(name string) string {
 // encodingError adds the file to an error of package textfile, and the line if the error names one.
 func (p *parser) encodingError(err error) error {
 	if words := strings.Fields(err.Error()); len(words) > 1 && words[0] == "line" {
-		return say.Errorf("%s:%s: %w", p.file, words[1], err)
+		return fmt.Errorf("%s:%s: %w", p.file, words[1], err)
 	}
-	return say.Errorf("%s: %w", p.file, err)
+	return fmt.Errorf("%s: %w", p.file, err)
 }
 
 // Line reads a line by itself: a setting, which it changes in cfg, or a command, which it returns.

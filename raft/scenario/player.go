@@ -1,11 +1,11 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -63,7 +63,7 @@ const atOnce raft.Time = -1
 func (s *Scenario) Play() (*Player, error) {
 	c, err := sim.New(s.Config)
 	if err != nil {
-		return nil, say.Errorf("scenario %s: %w", s.Name, err)
+		return nil, fmt.Errorf("scenario %s: %w", s.Name, err)
 	}
 	p := &Player{script: s, cluster: c, checker: check.New(c.Header()), state: &trace.State{},
 		seen: make([]sightings, len(s.watches)), writes: s.newWriteLog()}

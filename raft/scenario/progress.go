@@ -6,9 +6,9 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -41,7 +41,7 @@ func (l *line) progress(name string, of func(trace.Progress) raft.Index) (predic
 	}
 	return predicate{server: follower, holds: func(v *view) bool { return is(value(v)) },
 		actual: func(v *view) string {
-			return say.Textf("the %s for %v is %d on %v", name, follower, value(v),
+			return fmt.Sprintf("the %s for %v is %d on %v", name, follower, value(v),
 				cmp.Or(leader, leaderOf(v.state)))
 		}, undecidable: func(v *view) string {
 			_, whyNot := v.progress(leader, follower)
@@ -58,12 +58,12 @@ func (v *view) progress(leader, follower raft.NodeID) (p trace.Progress, whyNot 
 	}
 	n := v.state.Node(leader)
 	if n == nil || !n.Alive || n.Role != raft.Leader {
-		return p, say.Textf("%v is not a leader", leader)
+		return p, fmt.Sprintf("%v is not a leader", leader)
 	}
 	for _, p := range n.Progress {
 		if p.Peer == follower {
 			return p, ""
 		}
 	}
-	return p, say.Textf("%v is not a follower of the leader %v", follower, leader)
+	return p, fmt.Sprintf("%v is not a follower of the leader %v", follower, leader)
 }

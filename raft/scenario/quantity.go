@@ -1,9 +1,9 @@
 package scenario
 
 import (
+	"fmt"
 	"strconv"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -54,7 +54,7 @@ func (l *line) comparison(subject string) (func(uint64) bool, error) {
 	if sign == "!=" {
 		return nil, l.errorf(`there is no "!="; write "no %s = %s"`, subject, l.next())
 	}
-	return nil, l.expected(say.Textf("=, >=, <=, > or < after %q", subject), sign)
+	return nil, l.expected(fmt.Sprintf("=, >=, <=, > or < after %q", subject), sign)
 }
 
 // read parses a comparison with a number, and optionally the servers that it is about.
@@ -79,7 +79,7 @@ func (q quantity) describe(nodes []*trace.NodeState) string {
 }
 
 func (q quantity) describeHighest(v *view) string {
-	text := say.Textf("the highest %s is %d", q.text, highest(v.state, q.of))
+	text := fmt.Sprintf("the highest %s is %d", q.text, highest(v.state, q.of))
 	up := false
 	for i := range v.state.Nodes {
 		up = up || v.state.Nodes[i].Alive

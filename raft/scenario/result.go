@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -70,13 +70,13 @@ func (r *Result) Text() string { return r.text }
 func (r *Result) Err() error {
 	for i := range r.Verdicts {
 		if v := &r.Verdicts[i]; v.Why != "" {
-			return say.Errorf("%s:%d: %s: %s (at %s)", fileOf(r.Scenario.Name), v.Step.Line,
+			return fmt.Errorf("%s:%d: %s: %s (at %s)", fileOf(r.Scenario.Name), v.Step.Line,
 				v.Step.Text, v.Why, spanText(v.At))
 		}
 	}
 	if r.Broken != "" {
 		property, _, _ := strings.Cut(r.Broken, ":")
-		return say.Errorf(`%s:%d: %s (if that is intended, add "expect broken %s")`,
+		return fmt.Errorf(`%s:%d: %s (if that is intended, add "expect broken %s")`,
 			fileOf(r.Scenario.Name), r.brokenAt, describeViolation(r.Broken), property)
 	}
 	return nil
@@ -92,13 +92,13 @@ func (r *Result) verdict() string {
 	if err := r.Err(); err != nil {
 		text = err.Error()
 	}
-	return say.Textf("%s, at %s", text, moment(r.At))
+	return fmt.Sprintf("%s, at %s", text, moment(r.At))
 }
 
 // moment writes a time as people read a clock.
 func moment(t raft.Time) string {
 	millis := strconv.FormatInt(int64(t/raft.Millisecond)%1000+1000, 10)
-	return say.Textf("%d.%s s", int64(t/raft.Second), millis[1:])
+	return fmt.Sprintf("%d.%s s", int64(t/raft.Second), millis[1:])
 }
 
 // mostLines is how many events are told of one step.
@@ -153,7 +153,7 @@ func quoted(text string) string {
 func (t *teller) end() {
 	t.cuts()
 	if t.more > 0 {
-		t.b.WriteString(say.Textf("      ... and %d more\n", t.more))
+		t.b.WriteString(fmt.Sprintf("      ... and %d more\n", t.more))
 	}
 	v := &t.p.verdicts[len(t.p.verdicts)-1]
 	switch {
@@ -199,7 +199,7 @@ func (t *teller) cuts() {
 	case 1:
 		t.line(t.link)
 	default:
-		t.line(say.Textf("%s      %s", moment(t.p.cluster.Now()), world.CutText(t.links)))
+		t.line(fmt.Sprintf("%s      %s", moment(t.p.cluster.Now()), world.CutText(t.links)))
 	}
 	t.links = nil
 }
@@ -228,7 +228,7 @@ func standing(s *trace.State) string {
 		if n.Vote != 0 {
 			vote = n.Vote.String()
 		}
-		b.WriteString(say.Textf("    %v %s, term %d, vote %s, log %s, commit %d\n", n.ID, role,
+		b.WriteString(fmt.Sprintf("    %v %s, term %d, vote %s, log %s, commit %d\n", n.ID, role,
 			n.Term, vote, world.LogText(&n.Log), n.Commit))
 	}
 	return b.String()

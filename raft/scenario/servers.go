@@ -3,12 +3,12 @@ package scenario
 // This file has the conditions about the state of servers, messages and properties.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -85,7 +85,7 @@ func readTwo(l *line, _ *Scenario) (predicate, error) {
 	return predicate{leads: true, holds: func(v *view) bool { return len(leaders(v.state)) >= 2 },
 		actual: func(v *view) string {
 			if all := leaders(v.state); len(all) == 1 {
-				return say.Textf("%s is the only leader, in term %d", nameOf(all[0]), all[0].Term)
+				return fmt.Sprintf("%s is the only leader, in term %d", nameOf(all[0]), all[0].Term)
 			}
 			return describeLeaders(v)
 		}}, nil
@@ -193,10 +193,11 @@ func readQuiet(*line, *Scenario) (predicate, error) {
 	}, actual: func(v *view) string {
 		switch m, r := activity(v.state); {
 		case m != nil:
-			return say.Textf("a message (%v) from %v to %v is in flight", trace.ClassOf(m), m.From,
+			return fmt.Sprintf("a message (%v) from %v to %v is in flight",
+				trace.ClassOf(m), m.From,
 				m.To)
 		case r != nil:
-			return say.Textf("a request to %v has no response yet", r.Node)
+			return fmt.Sprintf("a request to %v has no response yet", r.Node)
 		}
 		return "no request is open, and at most heartbeats and append replies are in flight"
 	}}, nil

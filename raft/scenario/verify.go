@@ -2,11 +2,11 @@ package scenario
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -54,7 +54,7 @@ func Verify(conditions string, h trace.Header, events []trace.Event, since raft.
 	}
 
 	if c := parsed.failing(v); c != nil {
-		return say.Errorf("%q does not hold: %s\n%s", c.text, c.instead(v), standing(v.state))
+		return fmt.Errorf("%q does not hold: %s\n%s", c.text, c.instead(v), standing(v.state))
 	}
 	return nil
 }

@@ -3,12 +3,12 @@ package scenario
 // This file has the conditions about the writes and reads that a script makes.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -76,9 +76,9 @@ func readEntry(l *line, s *Scenario) (predicate, error) {
 	w, matches, err := l.writeOn()
 	return predicate{holds: func(v *view) bool { return matches(v.holders(w, false)) },
 		actual: func(v *view) string {
-			text := say.Textf("%v is in no log", w)
+			text := fmt.Sprintf("%v is in no log", w)
 			if ids := v.holders(w, false); ids != nil {
-				text = say.Textf("%v is on %s", w, listServers(ids))
+				text = fmt.Sprintf("%v is on %s", w, listServers(ids))
 			}
 			if ids := v.holders(w, true); ids != nil {
 				text += ", and a snapshot has replaced the entry on " + listServers(ids)

@@ -1,11 +1,11 @@
 package shared
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/textfile"
 )
 
@@ -35,7 +35,7 @@ var entities = strings.NewReplacer("&amp;", "&", "&gt;", ">", "&quot;", `"`, "&#
 // queryOf finds the link in text and parses its query parameters.
 func queryOf(text string) (q query, err error) {
 	if len(text) > maxLinkBytes {
-		return q, say.Errorf("the link has %d characters, and the page makes none above 8192",
+		return q, fmt.Errorf("the link has %d characters, and the page makes none above 8192",
 			len(text))
 	}
 
@@ -60,7 +60,7 @@ func queryOf(text string) (q query, err error) {
 	}
 	before, rawQuery, hasQuery := strings.Cut(text, "?")
 	if !hasQuery && !strings.Contains(before, "://") {
-		return q, say.Errorf("%q is no link: it does not begin with sim: or http://", clip(text))
+		return q, fmt.Errorf("%q is no link: it does not begin with sim: or http://", clip(text))
 	}
 
 	if _, name, ok := strings.Cut(before, "/show/"); ok && !hasQuery {

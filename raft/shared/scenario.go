@@ -1,6 +1,7 @@
 package shared
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/exhibits"
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -114,7 +114,7 @@ func scenarioNamed(name string) (*scenario.Scenario, error) {
 		}
 	}
 
-	return nil, say.Errorf("the link leads to a scenario that this version does not have: %w",
+	return nil, fmt.Errorf("the link leads to a scenario that this version does not have: %w",
 		missing)
 }
 

@@ -4,13 +4,13 @@
 package shared
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/opening"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Link is a parsed share link.
@@ -43,19 +43,19 @@ func Read(text string) (Link, error) {
 	}
 
 	if q.value("attach") != "" {
-		return Link{}, say.Errorf("the link leads to the live cluster %s, which cannot be "+
+		return Link{}, fmt.Errorf("the link leads to the live cluster %s, which cannot be "+
 			"run again: open it in the page", q.value("attach"))
 	}
 	if q.hasAny("script") {
-		return Link{}, say.Errorf("the link contains a script: open it in the page, choose " +
+		return Link{}, fmt.Errorf("the link contains a script: open it in the page, choose " +
 			"\"Edit this run\" and \"Download\", and pass that file to 'raftarium scenario'")
 	}
 	if q.value("store") == "browser" {
-		return Link{}, say.Errorf("the link leads to a cluster whose disks a browser keeps: it " +
+		return Link{}, fmt.Errorf("the link leads to a cluster whose disks a browser keeps: it " +
 			"cannot be run elsewhere")
 	}
 	if engine := q.value("engine"); engine != "" && engine != "raftarium" {
-		return Link{}, say.Errorf("the link leads to a cluster with the engine of %s, which only "+
+		return Link{}, fmt.Errorf("the link leads to a cluster with the engine of %s, which only "+
 			"the page has: open it there", clip(engine))
 	}
 
@@ -97,7 +97,7 @@ func (q *query) moment() (raft.Time, error) {
 	}
 	at, err := strconv.ParseInt(text, 10, 64)
 	if err != nil || at < 0 {
-		return 0, say.Errorf("the link has at=%s, which is no number of microseconds", clip(text))
+		return 0, fmt.Errorf("the link has at=%s, which is no number of microseconds", clip(text))
 	}
 	return raft.Time(at), nil
 }

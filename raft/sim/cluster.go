@@ -2,12 +2,12 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/rng"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -68,18 +68,18 @@ func begin(cfg Config, was earlier) (*Cluster, error) {
 	}
 	sc, ok := scenarioNamed(cfg.Scenario)
 	if !ok {
-		return nil, say.Errorf("sim: scenario=%q: there are %v", cfg.Scenario,
-			say.List(Scenarios()))
+		return nil, fmt.Errorf("sim: scenario=%q: there are %v", cfg.Scenario,
+			Scenarios())
 	}
 	if err := cfg.validate(); err != nil {
 		return nil, err
 	}
 	if cfg.EngineName != "" && cfg.Engine == nil {
-		return nil, say.Errorf("sim: engine=%q: this program has Raftarium's engine alone",
+		return nil, fmt.Errorf("sim: engine=%q: this program has Raftarium's engine alone",
 			clip(cfg.EngineName))
 	}
 	if _, err := machine.New(cfg.Machine); err != nil && cfg.Custom == nil {
-		return nil, say.Errorf("sim: %w", err)
+		return nil, fmt.Errorf("sim: %w", err)
 	}
 	cfg.Raft = cfg.Raft.WithFixes()
 	custom := cfg.Custom // a scenario may replace the whole configuration
@@ -109,7 +109,7 @@ func begin(cfg Config, was earlier) (*Cluster, error) {
 			continue
 		}
 		if err := c.start(s); err != nil {
-			return nil, say.Errorf("sim: %w", err)
+			return nil, fmt.Errorf("sim: %w", err)
 		}
 	}
 	c.startClients()

@@ -1,10 +1,10 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -40,20 +40,20 @@ func (c *Cluster) refusal(cmd *trace.Command) string {
 		trace.CommandCampaign, trace.CommandWipe, trace.CommandDisk, trace.CommandClock,
 		trace.CommandStop:
 		if !c.known(cmd.Node) {
-			return say.Textf("there is no server %d; the servers are S1 to S%d", cmd.Node,
+			return fmt.Sprintf("there is no server %d; the servers are S1 to S%d", cmd.Node,
 				len(c.servers))
 		}
 		return c.refusalAt(c.server(cmd.Node), cmd)
 	case trace.CommandCut, trace.CommandHeal, trace.CommandLink:
 		if !c.known(cmd.From) || !c.known(cmd.To) || cmd.From == cmd.To {
-			return say.Textf("there is no link from server %d to server %d", cmd.From, cmd.To)
+			return fmt.Sprintf("there is no link from server %d to server %d", cmd.From, cmd.To)
 		}
 		if l := &cmd.Link; cmd.Kind == trace.CommandLink &&
 			(min(l.Delay, l.Jitter) < 0 || max(l.Delay, l.Jitter) > maxDelay) {
-			return say.Textf("the delay of a link must be from 0 to %d s",
+			return fmt.Sprintf("the delay of a link must be from 0 to %d s",
 				int64(maxDelay/raft.Second))
 		} else if max(l.Loss, l.Duplicate, l.Reorder) > 1_000_000 {
-			return say.Textf("the rates of a link must be at most %d ppm", 1_000_000)
+			return fmt.Sprintf("the rates of a link must be at most %d ppm", 1_000_000)
 		}
 	case trace.CommandPartition:
 		return c.refusalOfGroups(cmd.Groups)
@@ -67,7 +67,7 @@ func (c *Cluster) refusal(cmd *trace.Command) string {
 		return c.refusalToSet(cmd)
 	case trace.CommandHealAll:
 	default:
-		return say.Textf("a simulation does not know the command %d", uint8(cmd.Kind))
+		return fmt.Sprintf("a simulation does not know the command %d", uint8(cmd.Kind))
 	}
 	return ""
 }
@@ -83,21 +83,21 @@ func (c *Cluster) refusalAt(s *server, cmd *trace.Command) string {
 	case cmd.Kind == trace.CommandClock:
 		return refusalOfClock(&cmd.Clock)
 	case cmd.Kind == trace.CommandRestart && up:
-		return say.Textf("%v is already running", s.id)
+		return fmt.Sprintf("%v is already running", s.id)
 	case cmd.Kind == trace.CommandRestart && s.gone != "":
-		return say.Textf("%v cannot come back as a voter: %s", s.id, s.gone)
+		return fmt.Sprintf("%v cannot come back as a voter: %s", s.id, s.gone)
 	case cmd.Kind == trace.CommandRestart:
 		return ""
 	case !up:
-		return say.Textf("%v is down", s.id)
+		return fmt.Sprintf("%v is down", s.id)
 	case cmd.Kind == trace.CommandPause && s.paused:
-		return say.Textf("%v is already paused", s.id)
+		return fmt.Sprintf("%v is already paused", s.id)
 	case cmd.Kind == trace.CommandResume && !s.paused:
-		return say.Textf("%v is not paused", s.id)
+		return fmt.Sprintf("%v is not paused", s.id)
 	case cmd.Kind == trace.CommandStop && s.leaving != notStopping:
-		return say.Textf("%v is already being stopped", s.id)
+		return fmt.Sprintf("%v is already being stopped", s.id)
 	case (cmd.Kind == trace.CommandCampaign || cmd.Kind == trace.CommandStop) && s.paused:
-		return say.Textf("%v is paused; it does nothing until it is resumed", s.id)
+		return fmt.Sprintf("%v is paused; it does nothing until it is resumed", s.id)
 	}
 	return ""
 }
@@ -105,9 +105,9 @@ func (c *Cluster) refusalAt(s *server, cmd *trace.Command) string {
 func (c *Cluster) refusalToWipe(s *server) string {
 	switch {
 	case s.heir != 0:
-		return say.Textf("%v is already gone, and %v replaces it", s.id, s.heir)
+		return fmt.Sprintf("%v is already gone, and %v replaces it", s.id, s.heir)
 	case len(c.servers) >= MaxNodes:
-		return say.Textf("there are already %d servers, so there is no room for a replacement",
+		return fmt.Sprintf("there are already %d servers, so there is no room for a replacement",
 			MaxNodes)
 	}
 	return ""
@@ -117,12 +117,12 @@ func (c *Cluster) refusalOfDisk(d *trace.Disk) string {
 	switch {
 	case c.cfg.EngineName != "" && (d.Damage == trace.DamageTail || d.Damage == trace.DamageEmpty ||
 		d.Damage == trace.DamageCopy):
-		return say.Textf("%s does not know that a disk can lose what was saved: try it with "+
+		return fmt.Sprintf("%s does not know that a disk can lose what was saved: try it with "+
 			"Raftarium's engine", c.cfg.EngineName)
 	case d.Slow < 0 || d.Slow > maxSlow:
-		return say.Textf("a write can take from 0 to %d s longer", int64(maxSlow/raft.Second))
+		return fmt.Sprintf("a write can take from 0 to %d s longer", int64(maxSlow/raft.Second))
 	case d.Damage > trace.LastDamage:
-		return say.Textf("a simulation does not know the damage %d", uint8(d.Damage))
+		return fmt.Sprintf("a simulation does not know the damage %d", uint8(d.Damage))
 	}
 	return ""
 }
@@ -130,9 +130,9 @@ func (c *Cluster) refusalOfDisk(d *trace.Disk) string {
 func refusalOfClock(k *trace.NodeClock) string {
 	switch {
 	case k.Skew < -maxSkew || k.Skew > maxSkew:
-		return say.Textf("a clock can be wrong by at most %d s", int64(maxSkew/raft.Second))
+		return fmt.Sprintf("a clock can be wrong by at most %d s", int64(maxSkew/raft.Second))
 	case k.Drift < -maxDrift || k.Drift > maxDrift:
-		return say.Textf("a clock can drift by at most %d ppm", maxDrift)
+		return fmt.Sprintf("a clock can drift by at most %d ppm", maxDrift)
 	}
 	return ""
 }
@@ -142,10 +142,10 @@ func (c *Cluster) refusalOfGroups(groups [][]raft.NodeID) string {
 	for _, g := range groups {
 		for _, id := range g {
 			if !c.known(id) {
-				return say.Textf("there is no server %d", id)
+				return fmt.Sprintf("there is no server %d", id)
 			}
 			if slices.Contains(seen, id) {
-				return say.Textf("%v is on two sides of the partition", id)
+				return fmt.Sprintf("%v is on two sides of the partition", id)
 			}
 			seen = append(seen, id)
 		}
@@ -156,7 +156,7 @@ func (c *Cluster) refusalOfGroups(groups [][]raft.NodeID) string {
 func (c *Cluster) refusalOfRequest(cmd *trace.Command) string {
 	switch {
 	case cmd.Node != 0 && !c.known(cmd.Node):
-		return say.Textf("there is no server %d", cmd.Node)
+		return fmt.Sprintf("there is no server %d", cmd.Node)
 	case cmd.Kind == trace.CommandChange:
 		return c.refusalOfChange(&cmd.Change)
 	case cmd.Kind == trace.CommandPropose && cmd.Key == "":
@@ -164,7 +164,7 @@ func (c *Cluster) refusalOfRequest(cmd *trace.Command) string {
 	case cmd.Kind == trace.CommandRead && cmd.Key == "":
 		return "a read needs a key"
 	case cmd.Kind == trace.CommandRead && c.cfg.Machine != "kv":
-		return say.Textf("the state machine %s has no keys to read", c.cfg.Machine)
+		return fmt.Sprintf("the state machine %s has no keys to read", c.cfg.Machine)
 	}
 	return ""
 }
@@ -174,18 +174,18 @@ func (c *Cluster) refusalOfRequest(cmd *trace.Command) string {
 func (c *Cluster) refusalOfChange(ch *raft.Change) string {
 	for _, id := range slices.Concat(ch.Vote, ch.Learn) {
 		if c.known(id) && c.server(id).gone != "" {
-			return say.Textf("%v cannot become a member again: %s", id, c.server(id).gone)
+			return fmt.Sprintf("%v cannot become a member again: %s", id, c.server(id).gone)
 		}
 	}
 	for _, id := range ch.Remove {
 		if !c.known(id) {
-			return say.Textf("there is no server %d to remove", id)
+			return fmt.Sprintf("there is no server %d to remove", id)
 		}
 	}
 	next := len(c.servers) + 1
 	for _, id := range c.newcomers(ch) {
 		if int(id) != next || next > MaxNodes {
-			return say.Textf("%v cannot be added: the next free number is %d, the highest is %d",
+			return fmt.Sprintf("%v cannot be added: the next free number is %d, the highest is %d",
 				id, next, MaxNodes)
 		}
 		next++

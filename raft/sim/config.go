@@ -4,10 +4,11 @@
 package sim
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -169,32 +170,32 @@ func (c *Config) rules() *raft.Rules {
 func (c *Config) validate() error {
 	switch {
 	case c.Nodes < 1 || c.Nodes > MaxNodes:
-		return say.Errorf("sim: nodes=%d: a cluster has 1 to %d", c.Nodes, MaxNodes)
+		return fmt.Errorf("sim: nodes=%d: a cluster has 1 to %d", c.Nodes, MaxNodes)
 	case c.Store != "file" && c.Store != "memory" && c.Store != "browser" && c.Store != "moment":
-		return say.Errorf("sim: store=%q: there are file, memory and browser", clip(c.Store))
+		return fmt.Errorf("sim: store=%q: there are file, memory and browser", clip(c.Store))
 	case c.Clients < 0 || c.Clients > maxClients:
-		return say.Errorf("sim: clients=%d: from 0 to 64", c.Clients)
+		return fmt.Errorf("sim: clients=%d: from 0 to 64", c.Clients)
 	case c.Think < raft.Millisecond || c.Patient < raft.Millisecond:
-		return say.Errorf("sim: think and patient must be at least 1 ms")
+		return fmt.Errorf("sim: think and patient must be at least 1 ms")
 	case c.Link.Delay < 0 || c.Link.Jitter < 0 || c.Fsync < 0 || c.Rest < 0 || c.Look < 0:
-		return say.Errorf("sim: delays cannot be negative")
+		return fmt.Errorf("sim: delays cannot be negative")
 	case c.MachineDelay < 0 || c.MachineDelay > 60*raft.Second:
-		return say.Errorf("sim: machineDelay must be from 0 to one minute")
+		return fmt.Errorf("sim: machineDelay must be from 0 to one minute")
 	case c.MachineStall < 0 || c.MachineStall > 60*raft.Second:
-		return say.Errorf("sim: machineStall must be from 0 to one minute")
+		return fmt.Errorf("sim: machineStall must be from 0 to one minute")
 	case c.RetainAge < 0:
-		return say.Errorf("sim: retainAge cannot be negative")
+		return fmt.Errorf("sim: retainAge cannot be negative")
 	case c.UpgradeAt < 0:
-		return say.Errorf("sim: upgradeAt cannot be negative")
+		return fmt.Errorf("sim: upgradeAt cannot be negative")
 	case c.ShrinkAfter != 0 && (c.ShrinkAfter < raft.Millisecond || c.ShrinkAfter > machine.MaxTTL):
-		return say.Errorf("sim: shrinkAfter must be 0, or from 1 ms to ten years")
+		return fmt.Errorf("sim: shrinkAfter must be 0, or from 1 ms to ten years")
 	case c.MaxSessions < 0 || c.KeyTTL < 0 || c.KeyTTL > machine.MaxTTL || c.WatchHistory < 0:
-		return say.Errorf("sim: maxSessions, keyTTL or watchHistory is out of range")
+		return fmt.Errorf("sim: maxSessions, keyTTL or watchHistory is out of range")
 	case c.TimeoutFactor > maxTimeoutFactor:
-		return say.Errorf("sim: timeoutFactor=%d: the maximum is %d", c.TimeoutFactor,
+		return fmt.Errorf("sim: timeoutFactor=%d: the maximum is %d", c.TimeoutFactor,
 			maxTimeoutFactor)
 	case c.Reach < 0 || c.Reach > NewestReach:
-		return say.Errorf("sim: reach=%d: this version knows 0 to %d", c.Reach, NewestReach)
+		return fmt.Errorf("sim: reach=%d: this version knows 0 to %d", c.Reach, NewestReach)
 	}
 	return nil
 }

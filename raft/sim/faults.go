@@ -1,10 +1,10 @@
 package sim
 
 import (
+	"fmt"
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // This file implements the address parameter "faultsUntil", with which a recording of
@@ -19,7 +19,7 @@ func (c *Config) setFaultsUntil(value string) error {
 	const bits = 53 // so that adding a duration cannot overflow
 	until, err := strconv.ParseUint(value, 10, bits)
 	if err != nil {
-		return say.Errorf("sim: faultsUntil=%q is no whole number from 0 to %d", clip(value),
+		return fmt.Errorf("sim: faultsUntil=%q is no whole number from 0 to %d", clip(value),
 			uint64(1<<bits-1))
 	}
 	c.Nemesis = RandomFaults(raft.Time(until))

@@ -1,12 +1,12 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // This file reads and writes the address parameter "fixes", which lists the settings of
@@ -77,7 +77,7 @@ func parseFixes(value string) (on fixSet, err error) {
 	for name := range strings.SplitSeq(value, "-") {
 		i := slices.Index(fixNames[:], name)
 		if i < 0 {
-			return on, say.Errorf("sim: fixes=%q: use all, none, or a part of %s", clip(value),
+			return on, fmt.Errorf("sim: fixes=%q: use all, none, or a part of %s", clip(value),
 				strings.Join(fixNames[:], "-"))
 		}
 		on[i] = true

@@ -2,10 +2,10 @@ package sim
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -43,9 +43,9 @@ func (c *Cluster) refusalOfHand(cmd *trace.Command) string {
 	h := &cmd.Hand
 	switch {
 	case h.Act == 0 || h.Act >= trace.HandActs:
-		return say.Textf("a simulation does not know how to do %d to a message", uint8(h.Act))
+		return fmt.Sprintf("a simulation does not know how to do %d to a message", uint8(h.Act))
 	case h.Act == trace.HandDelay && (h.By <= 0 || h.By > maxDelay):
-		return say.Textf("a message can be delayed by more than 0 and at most %d s",
+		return fmt.Sprintf("a message can be delayed by more than 0 and at most %d s",
 			int64(maxDelay/raft.Second))
 	case h.Classes >= 1<<(trace.ClassOther+1):
 		return "a simulation does not know these classes of message"
@@ -56,7 +56,8 @@ func (c *Cluster) refusalOfHand(cmd *trace.Command) string {
 	}
 	for _, id := range [...]raft.NodeID{from, cmd.To} {
 		if id != 0 && !c.known(id) {
-			return say.Textf("there is no server %d; the servers are S1 to S%d", id, len(c.servers))
+			return fmt.Sprintf("there is no server %d; the servers are S1 to S%d",
+				id, len(c.servers))
 		}
 	}
 	spots := c.named(cmd)
@@ -64,8 +65,8 @@ func (c *Cluster) refusalOfHand(cmd *trace.Command) string {
 		if h.Message.None() {
 			return "no such message is on its way"
 		}
-		return say.Textf("message %d of %v is not on its way: it has arrived, it was lost, or it "+
-			"was never sent", h.Message.N, h.Message.Node)
+		return fmt.Sprintf("message %d of %v is not on its way: it has arrived, it was lost, or "+
+			"it was never sent", h.Message.N, h.Message.Node)
 	}
 	why := ""
 	for _, at := range spots {
@@ -86,14 +87,14 @@ func (c *Cluster) refusalOfAct(act trace.HandAct, at spot) string {
 		return "it is not held"
 	case act == trace.HandRelease && at.where == inInbox || act == trace.HandDeliver &&
 		at.where == inInbox:
-		return say.Textf("it has arrived at %v, which is paused and will receive it later", to.id)
+		return fmt.Sprintf("it has arrived at %v, which is paused and will receive it later", to.id)
 	case act == trace.HandDelay && at.where != inQueue:
 		return "it is held: release it first"
 	case act == trace.HandDuplicate && c.copies == mostCopies:
-		return say.Textf("%d messages were copied by hand in this run, and no more can be",
+		return fmt.Sprintf("%d messages were copied by hand in this run, and no more can be",
 			mostCopies)
 	case act == trace.HandDeliver && to.host == nil:
-		return say.Textf("%v is down and receives nothing", to.id)
+		return fmt.Sprintf("%v is down and receives nothing", to.id)
 	}
 	return ""
 }

@@ -1,9 +1,9 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -84,10 +84,10 @@ func (c *Cluster) compare() {
 // left says between which events this became another run, and why, if that is known.
 func (r *redoing) left(next uint64) error {
 	if r.Version == 0 || r.Version == Version {
-		return say.Errorf("sim: this program leaves the run that was shared, between events "+
+		return fmt.Errorf("sim: this program leaves the run that was shared, between events "+
 			"%d and %d; what was done later is not done here", r.agreed, next)
 	}
-	return say.Errorf("sim: version %d of the simulation made the run that was shared, and this "+
+	return fmt.Errorf("sim: version %d of the simulation made the run that was shared, and this "+
 		"is version %d, which leaves it between events %d and %d; what was done later is not "+
 		"done here", r.Version, Version, r.agreed, next)
 }

@@ -1,9 +1,10 @@
 package sim
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -43,8 +44,8 @@ func (c *Cluster) auditRetention(s *server) {
 	case st.Snapshot.Index >= s.audit.applied:
 		s.audit = audit{now, st.Applied}
 	case now-s.audit.at > allowed:
-		c.violation(RetentionCheck, s.id, say.Textf("%v still has entry %d after %d ms, although "+
-			"it should keep entries for only %d ms.", s.id, s.audit.applied,
+		c.violation(RetentionCheck, s.id, fmt.Sprintf("%v still has entry %d after %d ms, "+
+			"although it should keep entries for only %d ms.", s.id, s.audit.applied,
 			int64((now-s.audit.at)/raft.Millisecond), int64(c.cfg.RetainAge/raft.Millisecond)))
 		s.audit = audit{}
 	}

@@ -2,12 +2,12 @@ package sim
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/rng"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -161,7 +161,7 @@ func (c *Cluster) restart(s *server) {
 			trace.Crashed{Node: s.id, Why: "damaged log", Stays: true})
 	} else if err := c.start(s); err != nil {
 		c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: "broken",
-			Text:  say.Textf("%v cannot start: %v", s.id, err),
+			Text:  fmt.Sprintf("%v cannot start: %v", s.id, err),
 			Nodes: []raft.NodeID{s.id}})
 	}
 	set := s.disk.set

@@ -1,8 +1,9 @@
 package sim
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -34,7 +35,7 @@ func (c *Cluster) refusalToSet(cmd *trace.Command) string {
 		}
 	case trace.SettingLoss:
 		if s.Loss > million {
-			return say.Textf("the rates of a link must be at most %d ppm", million)
+			return fmt.Sprintf("the rates of a link must be at most %d ppm", million)
 		}
 	case trace.SettingElectionTimeout:
 		if c.cfg.Raft.LeaseReads || c.cfg.Engine != nil {
@@ -50,10 +51,10 @@ func (c *Cluster) refusalToSet(cmd *trace.Command) string {
 		}
 	case trace.SettingClients:
 		if s.Clients > maxClients {
-			return say.Textf("there can be at most %d other clients", maxClients)
+			return fmt.Sprintf("there can be at most %d other clients", maxClients)
 		}
 	default:
-		return say.Textf("a simulation does not know the setting %d", uint8(cmd.Setting))
+		return fmt.Sprintf("a simulation does not know the setting %d", uint8(cmd.Setting))
 	}
 	return ""
 }
@@ -124,7 +125,7 @@ func (c *Cluster) setTimers(s *server) raft.Time {
 		ElectionMax: cfg.ElectionMax, Heartbeat: cfg.Heartbeat, ManualElections: c.manualElections})
 	if err != nil {
 		c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: "broken",
-			Text: say.Textf("%v: %v", s.id, err), Nodes: []raft.NodeID{s.id}})
+			Text: fmt.Sprintf("%v: %v", s.id, err), Nodes: []raft.NodeID{s.id}})
 	}
 	return left
 }

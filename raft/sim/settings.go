@@ -2,9 +2,9 @@ package sim
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // knobs shows f every setting that an address has no word for, by a number that is frozen, and
@@ -122,7 +122,7 @@ func (c *Config) preferredKnob(f func(int, uint64) uint64, k int) {
 // cannot be said.
 func (c *Config) AppendSettings(dst []byte) ([]byte, error) {
 	if len(c.Raft.Preferred) > 8 || c.Raft.Rules != nil || c.Flaw != 0 {
-		return dst, say.Errorf("sim: this configuration has rules of its own, or prefers more " +
+		return dst, fmt.Errorf("sim: this configuration has rules of its own, or prefers more " +
 			"than eight servers: it cannot be said in a link")
 	}
 	usual, err := ParseURI(c.URI())
@@ -158,7 +158,7 @@ func (c *Config) TakeSettings(src []byte) error {
 		k, n := binary.Uvarint(src)
 		v, m := binary.Uvarint(src[max(n, 0):])
 		if n <= 0 || m <= 0 || k >= mostKnobs || given[k] {
-			return say.Errorf("sim: the settings are damaged")
+			return fmt.Errorf("sim: the settings are damaged")
 		}
 		values[k], given[k], src = v, true, src[n+m:]
 	}
@@ -171,7 +171,7 @@ func (c *Config) TakeSettings(src []byte) error {
 	})
 	for k, left := range given {
 		if left {
-			return say.Errorf("sim: there is a setting %d that this version does not know", k)
+			return fmt.Errorf("sim: there is a setting %d that this version does not know", k)
 		}
 	}
 	return c.validate()

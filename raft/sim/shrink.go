@@ -1,11 +1,11 @@
 package sim
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -95,7 +95,7 @@ func (c *Cluster) auditShrink(s *server) {
 		st.Snapshot.Size < 3*size+c.cfg.ShrinkBytes:
 		s.audit = audit{now, st.Applied}
 	case now-s.audit.at > 3*c.cfg.ShrinkAfter+2*raft.Second+16*c.cfg.Fsync:
-		c.violation(RetentionCheck, s.id, say.Textf("%v still has a snapshot of %d bytes, "+
+		c.violation(RetentionCheck, s.id, fmt.Sprintf("%v still has a snapshot of %d bytes, "+
 			"although its data has shrunk to %d bytes.", s.id, st.Snapshot.Size, size))
 		s.audit = audit{}
 	}

@@ -2,11 +2,11 @@ package sim
 
 import (
 	"errors"
+	"fmt"
 
 	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -128,17 +128,17 @@ func (c *Cluster) openReal(s *server, damage trace.Damage) (_ trace.Damage, down
 	case err != nil && (damage == trace.DamageReadOnly || damage == trace.DamageForeign):
 		return damage, false
 	case err != nil:
-		c.violation(checkBroken, s.id, say.Textf("%v cannot start: %v", s.id, err))
+		c.violation(checkBroken, s.id, fmt.Sprintf("%v cannot start: %v", s.id, err))
 		return damage, true
 	case damage == trace.DamageReadOnly || damage == trace.DamageForeign:
-		c.violation(checkBroken, s.id, say.Textf("%v starts on a %v disk", s.id, damage))
+		c.violation(checkBroken, s.id, fmt.Sprintf("%v starts on a %v disk", s.id, damage))
 		return damage, true
 	case damage == trace.DamageEmpty || damage == trace.DamageCopy:
 		im.AddDamage(detectedDamage(&im, c.cfg.DetectCopies))
 		d.image = im
 		return damage, false
 	case !im.Doubtful && im.Last().Index < d.end():
-		c.violation(checkBroken, s.id, say.Textf("%v came back with %d entries, and had saved %d",
+		c.violation(checkBroken, s.id, fmt.Sprintf("%v came back with %d entries, and had saved %d",
 			s.id, im.Last().Index, d.end()))
 		return damage, true
 	}

@@ -1,13 +1,13 @@
 package sim
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/rng"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -132,8 +132,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	}
 
 	if first, again := a.written[e.value]; again {
-		c.violation(checkAppliedOnce, id, say.Textf("The write %v=%v took effect at index %d, and "+
-			"again at index %d.", e.key, e.value, first, e.index))
+		c.violation(checkAppliedOnce, id, fmt.Sprintf("The write %v=%v took effect at index %d, "+
+			"and again at index %d.", e.key, e.value, first, e.index))
 	} else if slices.Contains([]byte(e.value), '.') {
 		// Check only values that the simulated clients generated, which are unique and contain a
 		// dot. Values from a user may legitimately be written twice.
@@ -151,8 +151,8 @@ func (c *Cluster) auditEffect(id raft.NodeID, e effect) {
 	if a.expiring {
 		a.renewedAt = c.now
 	} else if age := c.now - a.renewedAt; age < c.cfg.KeyTTL {
-		c.violation(checkExpiry, id, say.Textf("The key %v expired %d ms after its last renewal, "+
-			"although its TTL is %d ms.", e.key, int64(age/raft.Millisecond),
+		c.violation(checkExpiry, id, fmt.Sprintf("The key %v expired %d ms after its last "+
+			"renewal, although its TTL is %d ms.", e.key, int64(age/raft.Millisecond),
 			int64(c.cfg.KeyTTL/raft.Millisecond)))
 	}
 }
@@ -195,7 +195,7 @@ func (c *Cluster) auditWatch() {
 	}
 
 	if wrong != 0 {
-		c.violation(checkWatch, s.id, say.Textf("A watcher at %v missed the change at index %d, "+
+		c.violation(checkWatch, s.id, fmt.Sprintf("A watcher at %v missed the change at index %d, "+
 			"or received it twice or out of order.", s.id, wrong))
 	}
 }

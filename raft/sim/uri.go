@@ -1,18 +1,18 @@
 package sim
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // URI says a configuration in the words of the page: sim:?nodes=5&seed=7&store=file. What else
 // ParseURI takes is named where it is not as usual. The fixes are named unless reach decides
 // them.
 func (c *Config) URI() string {
-	uri := say.Textf("sim:?nodes=%d&seed=%d&store=%s&machine=%s&scenario=%s", c.Nodes, c.Seed,
+	uri := fmt.Sprintf("sim:?nodes=%d&seed=%d&store=%s&machine=%s&scenario=%s", c.Nodes, c.Seed,
 		c.Store, c.Machine, c.Scenario)
 	usual := DefaultConfig()
 	if sc, ok := scenarioNamed(c.Scenario); ok {
@@ -60,7 +60,7 @@ func ParseURI(uri string) (Config, error) {
 	c := DefaultConfig()
 	query, ok := strings.CutPrefix(uri, "sim:")
 	if !ok {
-		return c, say.Errorf("sim: %q does not begin with sim:", clip(uri))
+		return c, fmt.Errorf("sim: %q does not begin with sim:", clip(uri))
 	}
 	query = strings.TrimPrefix(query, "?")
 	if query == "" {
@@ -69,7 +69,7 @@ func ParseURI(uri string) (Config, error) {
 	for pair := range strings.SplitSeq(query, "&") {
 		key, value, ok := strings.Cut(pair, "=")
 		if !ok {
-			return c, say.Errorf("sim: %q in the address is no key=value", clip(pair))
+			return c, fmt.Errorf("sim: %q in the address is no key=value", clip(pair))
 		}
 		if err := c.set(key, value); err != nil {
 			return c, err
@@ -81,10 +81,10 @@ func ParseURI(uri string) (Config, error) {
 // check says what is wrong with a configuration, its scenario and machine included.
 func (c *Config) check() error {
 	if _, ok := scenarioNamed(c.Scenario); !ok {
-		return say.Errorf("sim: scenario=%q: there are %v", clip(c.Scenario), say.List(Scenarios()))
+		return fmt.Errorf("sim: scenario=%q: there are %v", clip(c.Scenario), Scenarios())
 	}
 	if c.Machine != "kv" && c.Machine != "ledger" {
-		return say.Errorf("sim: machine=%q: there are kv and ledger", clip(c.Machine))
+		return fmt.Errorf("sim: machine=%q: there are kv and ledger", clip(c.Machine))
 	}
 	return c.validate()
 }
@@ -118,23 +118,23 @@ func (c *Config) set(key, value string) error {
 		}
 		n, err := strconv.ParseUint(value, base, 64)
 		if err != nil {
-			return say.Errorf("sim: seed=%q is no number of 64 bits", clip(value))
+			return fmt.Errorf("sim: seed=%q is no number of 64 bits", clip(value))
 		}
 		c.Seed = n
 		return nil
 	}
 	n, err := strconv.ParseUint(value, 10, 31)
 	if err != nil && key == "nodes" {
-		return say.Errorf("sim: nodes=%s: a cluster has 1 to %d", clip(value), MaxNodes)
+		return fmt.Errorf("sim: nodes=%s: a cluster has 1 to %d", clip(value), MaxNodes)
 	}
 	if err != nil {
-		return say.Errorf("sim: %s=%q is no whole number from 0 to 2147483647", clip(key),
+		return fmt.Errorf("sim: %s=%q is no whole number from 0 to 2147483647", clip(key),
 			clip(value))
 	}
 	switch key {
 	case "loss", "duplicate", "reorder":
 		if n > million {
-			return say.Errorf("sim: %s=%d: from 0 to %d, in parts per million", key, n, million)
+			return fmt.Errorf("sim: %s=%d: from 0 to %d, in parts per million", key, n, million)
 		}
 	}
 	switch key {
@@ -155,7 +155,7 @@ func (c *Config) set(key, value string) error {
 	case "reorder":
 		c.Link.Reorder = uint32(n)
 	default:
-		return say.Errorf("sim: the address has %q, which is unknown", clip(key))
+		return fmt.Errorf("sim: the address has %q, which is unknown", clip(key))
 	}
 	return nil
 }

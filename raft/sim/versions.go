@@ -2,13 +2,13 @@ package sim
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -170,7 +170,7 @@ func (a *storeAudit) includesTTL(i raft.Index) bool { return a.firstTTL != 0 && 
 
 func (c *Cluster) auditOld(s *server, needsNew bool) {
 	if c.isOld(s) && needsNew {
-		c.violation(checkVersions, s.id, say.Textf("%v runs an old version, and was given data "+
+		c.violation(checkVersions, s.id, fmt.Sprintf("%v runs an old version, and was given data "+
 			"that it cannot apply.", s.id))
 	}
 }
@@ -187,8 +187,8 @@ func (c *Cluster) auditRefusal(s *server, a *trace.Answered) {
 	}
 	for i := range c.clients {
 		if cl := &c.clients[i]; cl.request == a.Request && cl.what == wantWrite {
-			c.violation(checkVersions, s.id, say.Textf("%v refused a write because of a member's "+
-				"version, although it has applied the write with a TTL at index %d.", s.id,
+			c.violation(checkVersions, s.id, fmt.Sprintf("%v refused a write because of a "+
+				"member's version, although it has applied the write with a TTL at index %d.", s.id,
 				c.audit.firstTTL))
 		}
 	}

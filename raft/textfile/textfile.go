@@ -6,12 +6,11 @@ package textfile
 
 import (
 	"bytes"
+	"fmt"
 	"strconv"
 	"strings"
 	"unicode"
 	"unicode/utf8"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // bom is the byte-order mark in UTF-8.
@@ -22,7 +21,7 @@ const bom = "\xef\xbb\xbf"
 // share memory with b.
 func Decode(b []byte) ([]byte, error) {
 	if isUTF32(b) {
-		return nil, say.Errorf("this is a text in UTF-32: save it as UTF-8")
+		return nil, fmt.Errorf("this is a text in UTF-32: save it as UTF-8")
 	}
 	if order := detectUTF16(b); order != nil {
 		text, err := order.decode(b)
@@ -32,11 +31,11 @@ func Decode(b []byte) ([]byte, error) {
 		b = b[len(bom):]
 	}
 	if at := firstInvalid(b); at >= 0 {
-		return nil, say.Errorf("line %d has the byte 0x%s, which is not UTF-8: the file is in "+
+		return nil, fmt.Errorf("line %d has the byte 0x%s, which is not UTF-8: the file is in "+
 			"another encoding, like Windows-1252; save it as UTF-8", LineAt(b, at), hex(b[at]))
 	}
 	if at := bytes.IndexByte(b, 0); at >= 0 {
-		return nil, say.Errorf("line %d has a zero byte: this is not a text file, or it is damaged",
+		return nil, fmt.Errorf("line %d has a zero byte: this is not a text file, or it is damaged",
 			LineAt(b, at))
 	}
 	return normalizeNewlines(b), nil
@@ -139,10 +138,10 @@ func Word(b []byte) (string, error) {
 	for _, r := range string(word) {
 		switch {
 		case r == '\n':
-			return "", say.Errorf("the file has %d lines, but must have one",
+			return "", fmt.Errorf("the file has %d lines, but must have one",
 				1+bytes.Count(word, []byte("\n")))
 		case !strconv.IsPrint(r):
-			return "", say.Errorf("the line contains the invisible character U+%s%s: type the "+
+			return "", fmt.Errorf("the line contains the invisible character U+%s%s: type the "+
 				"line again by hand", hex(byte(r>>8)), hex(byte(r)))
 		}
 	}

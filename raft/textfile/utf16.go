@@ -1,9 +1,8 @@
 package textfile
 
 import (
+	"fmt"
 	"unicode/utf8"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // byteOrder holds the offsets of the high and the low byte within a UTF-16 code unit.
@@ -41,7 +40,7 @@ func isUTF32(b []byte) bool {
 func (o *byteOrder) decode(b []byte) ([]byte, error) {
 	out := make([]byte, 0, len(b)/2+utf8.UTFMax)
 	fail := func() ([]byte, error) {
-		return nil, say.Errorf("this is a text in UTF-16, and it is damaged at line %d: save it "+
+		return nil, fmt.Errorf("this is a text in UTF-16, and it is damaged at line %d: save it "+
 			"as UTF-8", LineAt(out, len(out)))
 	}
 	unit := func(i int) rune { return rune(b[i+o.high])<<8 | rune(b[i+o.low]) }

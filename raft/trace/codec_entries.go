@@ -2,10 +2,10 @@ package trace
 
 import (
 	"bytes"
+	"fmt"
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 func entryText(k uint8) string {
@@ -57,7 +57,7 @@ func (p *pass) writeEntries(es []raft.Entry, before raft.Entry) {
 	var full uint64
 	for i := range es {
 		if es[i].Away > 0 { // or somebody would take it for an empty one
-			panic(raft.Broken{What: say.Textf("entry %d is to be written, and its body is away",
+			panic(raft.Broken{What: fmt.Sprintf("entry %d is to be written, and its body is away",
 				es[i].Index)})
 		}
 		if len(es[i].Data) > 0 {

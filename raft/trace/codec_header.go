@@ -1,8 +1,9 @@
 package trace
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // AppendHeader appends a header.
@@ -36,7 +37,7 @@ func DecodeHeader(src []byte) (Header, error) {
 
 // versionError is the sentence that refuses another major version.
 func versionError(major uint16) error {
-	return say.Errorf("trace: this is a trace of major version %d, and this program reads "+
+	return fmt.Errorf("trace: this is a trace of major version %d, and this program reads "+
 		"major version %d only", major, Major)
 }
 

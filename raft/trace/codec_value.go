@@ -1,8 +1,9 @@
 package trace
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // The values that many forms hold, and lists.
@@ -164,7 +165,7 @@ func (p *pass) count(name string, n, most int) int {
 	case reading:
 		u := p.getUint()
 		if u > uint64(min(most, p.lim-p.off)) {
-			p.fail(say.Textf("%d %s are too many", u, name))
+			p.fail(fmt.Sprintf("%d %s are too many", u, name))
 			return 0
 		}
 		return int(u)

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -16,7 +16,7 @@ import (
 // entry of each log is; it may be nil.
 func Describe(s *trace.State, b *trace.Bodies) string {
 	var d strings.Builder
-	d.WriteString(say.Textf("at %s, %s, hash %s\n", Moment(s.At),
+	d.WriteString(fmt.Sprintf("at %s, %s, hash %s\n", Moment(s.At),
 		count(s.Events, "event", "events"), trace.HashText(s.Hash)))
 	for i := range s.Nodes {
 		d.WriteString(strings.TrimRight(describeNode(s, b, &s.Nodes[i]), " "))
@@ -24,7 +24,7 @@ func Describe(s *trace.State, b *trace.Bodies) string {
 	}
 	for i := range s.Links {
 		if l := &s.Links[i]; l.Link.Cut {
-			d.WriteString(say.Textf("link    %v > %v  cut\n", l.From, l.To))
+			d.WriteString(fmt.Sprintf("link    %v > %v  cut\n", l.From, l.To))
 		}
 	}
 	for i := range s.Flights {
@@ -34,13 +34,13 @@ func Describe(s *trace.State, b *trace.Bodies) string {
 		d.WriteString(describeRequest(s, &s.Requests[i]))
 	}
 	for i := range s.Broken {
-		d.WriteString(say.Textf("broken  %s: %s\n", s.Broken[i].Check, s.Broken[i].Text))
+		d.WriteString(fmt.Sprintf("broken  %s: %s\n", s.Broken[i].Check, s.Broken[i].Text))
 	}
 	if s.Missed > 0 {
-		d.WriteString(say.Textf("missed  %s\n", count(s.Missed, "event", "events")))
+		d.WriteString(fmt.Sprintf("missed  %s\n", count(s.Missed, "event", "events")))
 	}
 	if s.Odd > 0 {
-		d.WriteString(say.Textf("odd     %s not understood\n", count(s.Odd, "event", "events")))
+		d.WriteString(fmt.Sprintf("odd     %s not understood\n", count(s.Odd, "event", "events")))
 	}
 	return d.String()
 }
@@ -63,14 +63,14 @@ func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
 	d.WriteString(column("log ", LogText(&n.Log), 20) + column(" commit ", digits(n.Commit), 4) +
 		column(" applied ", digits(n.Applied), 4) + column(" saved ", digits(n.SavedLast.Index), 4))
 	if n.Snapshot.Index > 0 {
-		d.WriteString(say.Textf(" snapshot %d", n.Snapshot.Index))
+		d.WriteString(fmt.Sprintf(" snapshot %d", n.Snapshot.Index))
 	}
 	if n.Incoming.Size > 0 {
-		d.WriteString(say.Textf(" gets %d of %d bytes of %d", n.Incoming.Offset, n.Incoming.Size,
+		d.WriteString(fmt.Sprintf(" gets %d of %d bytes of %d", n.Incoming.Offset, n.Incoming.Size,
 			n.Incoming.Index))
 	}
 	if n.Deadline > 0 && facts.Running(n) {
-		d.WriteString(say.Textf(" election in %s", status.Span(n.Deadline-s.At)))
+		d.WriteString(fmt.Sprintf(" election in %s", status.Span(n.Deadline-s.At)))
 	}
 	if n.Role != raft.Leader && len(n.Tally) > 0 {
 		d.WriteString(" has " + electorateFor(s, n).share(granted(n), ""))
@@ -119,20 +119,20 @@ func lastText(b *trace.Bodies, n *trace.NodeState) string {
 	case !known:
 		return ""
 	case e.Kind == raft.EntryNoop:
-		return say.Textf(" (%d is empty)", last.Index)
+		return fmt.Sprintf(" (%d is empty)", last.Index)
 	}
-	return say.Textf(" (%d has %s)", last.Index, status.Bytes(uint64(len(e.Data))))
+	return fmt.Sprintf(" (%d has %s)", last.Index, status.Bytes(uint64(len(e.Data))))
 }
 
 func describeFlight(s *trace.State, f *trace.Flight) string {
 	m := &f.Message
-	text := say.Textf("message %v > %v  term %d  %s", m.From, m.To, m.Term, MessageText(m))
+	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, MessageText(m))
 	if f.Copy > 0 {
-		text += say.Textf("  copy %d", f.Copy)
+		text += fmt.Sprintf("  copy %d", f.Copy)
 	}
 	switch {
 	case f.Fate == trace.Died:
-		text += say.Textf("  died %s ago: %v", status.Span(s.At-f.FateAt), f.Why)
+		text += fmt.Sprintf("  died %s ago: %v", status.Span(s.At-f.FateAt), f.Why)
 	case f.Due > 0:
 		text += "  due in " + status.Span(f.Due-s.At)
 	}
@@ -142,14 +142,14 @@ func describeFlight(s *trace.State, f *trace.Flight) string {
 func describeRequest(s *trace.State, r *trace.Request) string {
 	who := "somebody"
 	if r.Client > 0 {
-		who = say.Textf("client %d", r.Client)
+		who = fmt.Sprintf("client %d", r.Client)
 	}
-	text := say.Textf("request %s > %v  %s", who, r.Node, status.Command(r.Op, r.Key, r.Value))
+	text := fmt.Sprintf("request %s > %v  %s", who, r.Node, status.Command(r.Op, r.Key, r.Value))
 	if r.Index > 0 {
-		text += say.Textf(" at %d", r.Index)
+		text += fmt.Sprintf(" at %d", r.Index)
 	}
 	if r.Outcome == 0 {
-		return say.Textf("%s  waits %s\n", text, status.Span(s.At-r.At))
+		return fmt.Sprintf("%s  waits %s\n", text, status.Span(s.At-r.At))
 	}
 	text += "  " + r.Outcome.String()
 	if r.Why != raft.WhyNone {

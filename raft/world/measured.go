@@ -1,9 +1,9 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -48,7 +48,7 @@ func reportedInactive(m *trace.Measured) bool {
 // measuredText describes a Measured event for the event list.
 func measuredText(m *trace.Measured, s *trace.State) string {
 	if f, is := newAlarm(m, s); is {
-		return say.Textf("reports: %s", f.Value)
+		return fmt.Sprintf("reports: %s", f.Value)
 	}
 	if reportedInactive(m) {
 		return "is not responding to the leader"
@@ -60,7 +60,7 @@ func measuredText(m *trace.Measured, s *trace.State) string {
 	}
 	if k := len(m.Facts); k > 0 {
 		if sum, ok := m.Facts[k-1].Checksum(); ok {
-			return say.Textf("has the state checksum %s at index %d", trace.HashText(sum.Sum),
+			return fmt.Sprintf("has the state checksum %s at index %d", trace.HashText(sum.Sum),
 				sum.Index)
 		}
 	}

@@ -1,6 +1,7 @@
 package world
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -39,9 +39,9 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 	case trace.SettingChanged:
 		return settingText(&b), ""
 	case trace.DiskSet:
-		return say.Textf("The disk of %v %s", b.Node, diskWay(&b.Disk)), ""
+		return fmt.Sprintf("The disk of %v %s", b.Node, diskWay(&b.Disk)), ""
 	case trace.ClockSet:
-		return say.Textf("The clock of %v %s", b.Node, clockWay(b.Clock)), ""
+		return fmt.Sprintf("The clock of %v %s", b.Node, clockWay(b.Clock)), ""
 	case trace.Saved, trace.SaveFailed, trace.Applied, trace.Loaded:
 		return diskText(ev), ""
 	case trace.Silent:
@@ -140,7 +140,7 @@ func startedText(b *trace.Started) string {
 	if b.Vote != 0 {
 		vote = "its vote for " + b.Vote.String()
 	}
-	return say.Textf("%s with the data it had saved: term %d, %s and %s", verb, b.Term, vote,
+	return fmt.Sprintf("%s with the data it had saved: term %d, %s and %s", verb, b.Term, vote,
 		logUpTo(last))
 }
 
@@ -149,7 +149,7 @@ func logUpTo(last raft.Index) string {
 	if last == 0 {
 		return "an empty log"
 	}
-	return say.Textf("its log up to entry %d", last)
+	return fmt.Sprintf("its log up to entry %d", last)
 }
 
 // crashedText describes a crash. n is the server before the crash, or nil if that is not known.
@@ -180,7 +180,7 @@ func crashedText(b *trace.Crashed, n *trace.NodeState) string {
 	}
 	switch {
 	case b.Losing > 0:
-		text += say.Textf("; %s may be lost",
+		text += fmt.Sprintf("; %s may be lost",
 			count(b.Losing, "unfinished write", "unfinished writes"))
 	case back:
 		text += "; it stays down until it is restarted"
@@ -196,13 +196,13 @@ func diskText(ev *trace.Event) string {
 		if b.Vote != 0 {
 			vote = ", its vote for " + b.Vote.String()
 		}
-		return say.Textf("has saved term %d%s and %s", b.Term, vote, logUpTo(b.Last.Index))
+		return fmt.Sprintf("has saved term %d%s and %s", b.Term, vote, logUpTo(b.Last.Index))
 	case trace.SaveFailed:
 		return "cannot save: " + b.Err
 	case trace.Applied:
 		return "applies " + entries(b.From, b.To) + " to its state machine"
 	case trace.Loaded:
-		return say.Textf("loads the snapshot up to entry %d into its state machine",
+		return fmt.Sprintf("loads the snapshot up to entry %d into its state machine",
 			b.Snapshot.Index)
 	}
 	return ""
@@ -259,7 +259,7 @@ func besideText(ev *trace.Event) string {
 		return "From here on the whole state is known again"
 	case trace.Missed:
 		if b.Count == 0 {
-			return say.Textf("From here on, events of %v are left out", ev.ID.Node)
+			return fmt.Sprintf("From here on, events of %v are left out", ev.ID.Node)
 		}
 		text := count(b.Count, "event", "events")
 		if server(ev.ID.Node) {
@@ -273,19 +273,19 @@ func besideText(ev *trace.Event) string {
 		}
 		return text
 	case trace.Accepted:
-		return say.Textf("Command %d was accepted", b.Command)
+		return fmt.Sprintf("Command %d was accepted", b.Command)
 	case trace.Refused:
 		return "Refused: " + b.Why
 	case nil:
 		return "an empty event"
 	}
-	return say.Textf("an event of a kind that this version does not know (%d)",
+	return fmt.Sprintf("an event of a kind that this version does not know (%d)",
 		uint8(ev.Body.Kind()))
 }
 
 // linkText tells how a link is from now on.
 func linkText(l *trace.LinkSet, s *trace.State) string {
-	link := say.Textf("The link from %v to %v", l.From, l.To)
+	link := fmt.Sprintf("The link from %v to %v", l.From, l.To)
 	switch {
 	case l.Link.Cut:
 		return link + " is cut"
@@ -294,9 +294,9 @@ func linkText(l *trace.LinkSet, s *trace.State) string {
 	case l.Link.Clog:
 		return link + " is clogged: messages on it wait"
 	}
-	text := say.Textf("%s takes %s", link, status.Span(l.Link.Delay))
+	text := fmt.Sprintf("%s takes %s", link, status.Span(l.Link.Delay))
 	if l.Link.Jitter > 0 {
-		text = say.Textf("%s takes %d to %s", link, int64(l.Link.Delay/raft.Millisecond),
+		text = fmt.Sprintf("%s takes %d to %s", link, int64(l.Link.Delay/raft.Millisecond),
 			status.Span(l.Link.Delay+l.Link.Jitter))
 	}
 	return text + share(", loses ", l.Link.Loss) + share(", duplicates ", l.Link.Duplicate) +
@@ -309,12 +309,12 @@ func share(text string, ppm uint32) string {
 	case ppm == 0:
 		return ""
 	case ppm < 100:
-		return say.Textf("%s%d ppm", text, ppm)
+		return fmt.Sprintf("%s%d ppm", text, ppm)
 	case ppm%10_000 == 0:
-		return say.Textf("%s%d %%", text, ppm/10_000)
+		return fmt.Sprintf("%s%d %%", text, ppm/10_000)
 	}
 	part := strings.TrimSuffix(strconv.FormatUint(uint64(ppm%10_000/100+100), 10)[1:], "0")
-	return say.Textf("%s%d.%s %%", text, ppm/10_000, part)
+	return fmt.Sprintf("%s%d.%s %%", text, ppm/10_000, part)
 }
 
 // CutText tells several changes of links in one sentence, as somebody made them at one moment: S1
@@ -331,7 +331,7 @@ func CutText(links []trace.LinkSet) string {
 		ids = insert(ids[:len(ids)-1], l.To)
 	}
 	if mixed {
-		return say.Textf("%s change", count(len(links), "link", "links"))
+		return fmt.Sprintf("%s change", count(len(links), "link", "links"))
 	}
 	verb := "cut off from"
 	if !isCut {
@@ -345,19 +345,19 @@ func CutText(links []trace.LinkSet) string {
 		if len(a) == 1 {
 			is = "is"
 		}
-		return say.Textf("%s %s %s %s", namesOrCount(a), is, verb, namesOrCount(b))
+		return fmt.Sprintf("%s %s %s %s", namesOrCount(a), is, verb, namesOrCount(b))
 	}
 	pairs := map[[2]raft.NodeID]bool{} // both ways are one link
 	for _, l := range links {
 		pairs[[2]raft.NodeID{min(l.From, l.To), max(l.From, l.To)}] = true
 	}
 	if len(pairs) == 1 {
-		return say.Textf("%v is %s %v", ids[0], verb, ids[1])
+		return fmt.Sprintf("%v is %s %v", ids[0], verb, ids[1])
 	}
 	if isCut {
-		return say.Textf("%d links among %s are cut", len(pairs), namesOrCount(ids))
+		return fmt.Sprintf("%d links among %s are cut", len(pairs), namesOrCount(ids))
 	}
-	return say.Textf("%d links among %s are healed", len(pairs), namesOrCount(ids))
+	return fmt.Sprintf("%d links among %s are healed", len(pairs), namesOrCount(ids))
 }
 
 // insert puts an id into a sorted list, once.

@@ -1,12 +1,12 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -43,13 +43,13 @@ func committedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	}
 	switch {
 	case n.Why == raft.WhyLeaderCommitted && n.Peer != 0:
-		return say.Textf("learns from %v that %s", n.Peer, areCommitted(from, n.Index))
+		return fmt.Sprintf("learns from %v that %s", n.Peer, areCommitted(from, n.Index))
 	case n.Why == raft.WhyLeaderCommitted: // etcd's engine has restarted with a saved commit index
 		return sampledText(n)
 	case n.Why != raft.WhyQuorumSaved:
-		return say.Textf("knows that %s: %s", areCommitted(from, n.Index), n.Why)
+		return fmt.Sprintf("knows that %s: %s", areCommitted(from, n.Index), n.Why)
 	case me == nil:
-		return say.Textf("commits entries up to %d: they are saved on %s", n.Index,
+		return fmt.Sprintf("commits entries up to %d: they are saved on %s", n.Index,
 			ofAll(n.Count, s, me, "server", "servers"))
 	}
 	return countedText(n, s, me, from)
@@ -85,24 +85,25 @@ func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.In
 	r := requestAt(s, me.ID, n.Index)
 	switch lacks := lacking(s, who, n.Index, n.LogTerm); {
 	case len(lacks) == 1:
-		return say.Textf("%s: it counts %s, but %s is not known to have saved entry %d", text,
+		return fmt.Sprintf("%s: it counts %s, but %s is not known to have saved entry %d", text,
 			where, wordlist.Servers(lacks), n.Index)
 	case len(lacks) > 1:
-		return say.Textf("%s: it counts %s, but %s are not known to have saved entry %d", text,
+		return fmt.Sprintf("%s: it counts %s, but %s are not known to have saved entry %d", text,
 			where, namesOrCount(lacks), n.Index)
 	case n.LogTerm != 0 && n.LogTerm != me.Term:
-		return say.Textf("%s: entry %d is saved on %s, but it is from term %d, and the current "+
+		return fmt.Sprintf("%s: entry %d is saved on %s, but it is from term %d, and the current "+
 			"term is %d",
 			text, n.Index, where, n.LogTerm, me.Term)
 	case from < own && own <= n.Index:
-		return say.Textf("commits %s, and now knows that %s: entry %d is from this term and saved "+
-			"on %s", entries(own, n.Index), areCommitted(from, own-1), n.Index, where)
+		return fmt.Sprintf("commits %s, and now knows that %s: entry %d is from this term and "+
+			"saved on %s", entries(own, n.Index), areCommitted(from, own-1), n.Index, where)
 	case from < n.Index:
-		return say.Textf("%s: they are saved on %s", text, where)
+		return fmt.Sprintf("%s: they are saved on %s", text, where)
 	case r != nil && r.Index == n.Index:
-		return say.Textf("%s: %s is saved on %s", text, status.Command(r.Op, r.Key, r.Value), where)
+		return fmt.Sprintf("%s: %s is saved on %s",
+			text, status.Command(r.Op, r.Key, r.Value), where)
 	}
-	return say.Textf("%s: it is from this term and saved on %s", text, where)
+	return fmt.Sprintf("%s: it is from this term and saved on %s", text, where)
 }
 
 // savedOn gives the servers of which a leader knows that they have saved the log up to an index.

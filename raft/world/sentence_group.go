@@ -1,12 +1,12 @@
 package world
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -19,18 +19,18 @@ func groupText(n *raft.Note) string {
 		case raft.WhyLogConflict:
 			return "returns to the previous configuration: " + text
 		case raft.WhyStarted, raft.WhySnapshotHolds:
-			return say.Textf("uses the configuration of entry %d: %s", n.Index, text)
+			return fmt.Sprintf("uses the configuration of entry %d: %s", n.Index, text)
 		}
-		return say.Textf("uses the configuration of entry %d from now on: %s", n.Index, text)
+		return fmt.Sprintf("uses the configuration of entry %d from now on: %s", n.Index, text)
 	case raft.NoteCatchUp:
-		return say.Textf("waits until %v has the log up to entry %d before giving it a vote: "+
+		return fmt.Sprintf("waits until %v has the log up to entry %d before giving it a vote: "+
 			"round %d", n.Peer, n.Index, n.Count)
 	}
 	switch {
 	case n.Why == raft.WhyTooSlow:
-		return say.Textf("gives up on making %v a voter: %s", n.Peer, n.Why)
+		return fmt.Sprintf("gives up on making %v a voter: %s", n.Peer, n.Why)
 	case n.Why == raft.WhyNotLeader && n.Peer != 0:
-		return say.Textf("refuses a membership change: it follows %v", n.Peer)
+		return fmt.Sprintf("refuses a membership change: it follows %v", n.Peer)
 	}
 	return "refuses a membership change: " + n.Why.String()
 }
@@ -57,11 +57,11 @@ func learnerText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	member := me == nil || listedBy(me) || listedBy(nil)
 	switch {
 	case member && n.Peer != 0:
-		return say.Textf("follows %v as a learner, without a vote", n.Peer)
+		return fmt.Sprintf("follows %v as a learner, without a vote", n.Peer)
 	case member:
 		return "is a learner: it has no vote"
 	case n.Peer != 0:
-		return say.Textf("follows %v, but is not a member and has no vote", n.Peer)
+		return fmt.Sprintf("follows %v, but is not a member and has no vote", n.Peer)
 	}
 	return "is not a member: it has no vote"
 }
@@ -77,7 +77,7 @@ func configText(p raft.Packed) string {
 		text = "only " + wordlist.Servers(c.Voters) + " votes"
 	}
 	if c.Joint() {
-		text = say.Textf("a majority of %s and a majority of %s are needed",
+		text = fmt.Sprintf("a majority of %s and a majority of %s are needed",
 			namesOrCount(c.Outgoing), namesOrCount(c.Voters))
 	}
 	switch len(c.Learners) {
@@ -93,28 +93,28 @@ func configText(p raft.Packed) string {
 func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	switch n.Kind {
 	case raft.NoteReadBegun:
-		return say.Textf("accepts a read as of entry %d, and asks the others whether it still "+
+		return fmt.Sprintf("accepts a read as of entry %d, and asks the others whether it still "+
 			"leads: round %d", n.Index, n.Round)
 	case raft.NoteLeaseHeld:
-		return say.Textf("may answer reads for %s without asking the others: a majority answered "+
-			"round %d", status.Span(n.Left), n.Round)
+		return fmt.Sprintf("may answer reads for %s without asking the others: a majority "+
+			"answered round %d", status.Span(n.Left), n.Round)
 	case raft.NoteReadConfirmed:
 		if n.Why == raft.WhyLease {
-			return say.Textf("allows a read as of entry %d: its lease lasts another %s", n.Index,
+			return fmt.Sprintf("allows a read as of entry %d: its lease lasts another %s", n.Index,
 				status.Span(n.Left))
 		}
 		if isJoint(me) {
-			return say.Textf("allows a read as of entry %d: both majorities have confirmed that "+
+			return fmt.Sprintf("allows a read as of entry %d: both majorities have confirmed that "+
 				"it still leads", n.Index)
 		}
 		if n.Count == 0 { // etcd's engine does not report the count
-			return say.Textf("allows a read as of entry %d: %s", n.Index, raft.WhyQuorumAnswered)
+			return fmt.Sprintf("allows a read as of entry %d: %s", n.Index, raft.WhyQuorumAnswered)
 		}
-		return say.Textf("allows a read as of entry %d: %s have confirmed that it still leads",
+		return fmt.Sprintf("allows a read as of entry %d: %s have confirmed that it still leads",
 			n.Index, ofAll(n.Count, s, me, "server", "servers"))
 	}
 	if n.Why == raft.WhyNotLeader && n.Peer != 0 {
-		return say.Textf("refuses a read: it follows %v", n.Peer)
+		return fmt.Sprintf("refuses a read: it follows %v", n.Peer)
 	}
 	return "refuses a read: " + n.Why.String()
 }
@@ -123,8 +123,8 @@ func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 func transferText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTransferBegun:
-		text := say.Textf("hands over leadership to %v: it accepts no writes, and waits until %v "+
-			"has entry %d", n.Peer, n.Peer, n.Index)
+		text := fmt.Sprintf("hands over leadership to %v: it accepts no writes, and waits until "+
+			"%v has entry %d", n.Peer, n.Peer, n.Index)
 		switch n.Why {
 		case raft.WhyPreferred:
 			text += "; " + n.Why.String()
@@ -135,18 +135,18 @@ func transferText(n *raft.Note) string {
 		}
 		return text
 	case raft.NoteTransferSent:
-		return say.Textf("tells %v to start an election now: both logs end with entry %d", n.Peer,
+		return fmt.Sprintf("tells %v to start an election now: both logs end with entry %d", n.Peer,
 			n.Index)
 	}
 	switch {
 	case n.Kind == raft.NoteTransferRefused && n.Peer == 0:
 		return "does not hand over leadership: " + n.Why.String()
 	case n.Kind == raft.NoteTransferRefused:
-		return say.Textf("does not hand over leadership to %v: %s", n.Peer, n.Why)
+		return fmt.Sprintf("does not hand over leadership to %v: %s", n.Peer, n.Why)
 	case n.Why == raft.WhyLeaderFound:
-		return say.Textf("has handed over leadership: %v leads now", n.Peer)
+		return fmt.Sprintf("has handed over leadership: %v leads now", n.Peer)
 	case n.Why == raft.WhyLeaderKnown:
-		return say.Textf("is no longer handing over leadership: %v leads now", n.Peer)
+		return fmt.Sprintf("is no longer handing over leadership: %v leads now", n.Peer)
 	}
-	return withReason(say.Textf("stops handing over leadership to %v", n.Peer), n.Why)
+	return withReason(fmt.Sprintf("stops handing over leadership to %v", n.Peer), n.Why)
 }

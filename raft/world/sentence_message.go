@@ -1,10 +1,11 @@
 package world
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -43,18 +44,18 @@ func MessageText(m *raft.Message) string {
 		return appendReplyText(b)
 	case *raft.RequestVote:
 		if b.Pre {
-			return say.Textf("would you vote for me in term %d? My log %s", b.ForTerm,
+			return fmt.Sprintf("would you vote for me in term %d? My log %s", b.ForTerm,
 				endsText(b.LastIndex, b.LastTerm))
 		}
-		return say.Textf("vote for me in term %d. My log %s", b.ForTerm,
+		return fmt.Sprintf("vote for me in term %d. My log %s", b.ForTerm,
 			endsText(b.LastIndex, b.LastTerm))
 	case *raft.RequestVoteReply:
 		return voteReplyText(b)
 	case *raft.InstallSnapshot:
 		if b.Done && b.Snapshot.Size == 0 { // as of engines that send it whole
-			return say.Textf("the snapshot up to entry %d", b.Snapshot.Index)
+			return fmt.Sprintf("the snapshot up to entry %d", b.Snapshot.Index)
 		}
-		text := say.Textf("the snapshot up to entry %d, from byte %d of %d", b.Snapshot.Index,
+		text := fmt.Sprintf("the snapshot up to entry %d, from byte %d of %d", b.Snapshot.Index,
 			b.Offset, b.Snapshot.Size)
 		if b.Done {
 			text += ", the last piece"
@@ -62,21 +63,21 @@ func MessageText(m *raft.Message) string {
 		return text
 	case *raft.InstallSnapshotReply:
 		if b.Installed {
-			return say.Textf("has the whole snapshot up to entry %d", b.Snapshot.Index)
+			return fmt.Sprintf("has the whole snapshot up to entry %d", b.Snapshot.Index)
 		}
-		return say.Textf("has %d of %d bytes of the snapshot up to entry %d", b.Next,
+		return fmt.Sprintf("has %d of %d bytes of the snapshot up to entry %d", b.Next,
 			b.Snapshot.Size, b.Snapshot.Index)
 	case *raft.TimeoutNow:
 		if b.LastIndex == 0 {
 			return "start an election now"
 		}
-		return say.Textf("start an election now: your log ends with entry %d, as mine does",
+		return fmt.Sprintf("start an election now: your log ends with entry %d, as mine does",
 			b.LastIndex)
 	case *raft.ReadIndex:
 		return "which entry must be applied before a read is answered?"
 	case *raft.ReadIndexReply:
 		if b.Granted {
-			return say.Textf("answer the read when entry %d is applied", b.Index)
+			return fmt.Sprintf("answer the read when entry %d is applied", b.Index)
 		}
 		return "the read cannot be answered now: " + b.Why.String()
 	case *raft.Foreign:
@@ -90,14 +91,14 @@ func endsText(i raft.Index, t raft.Term) string {
 	if i == 0 {
 		return "is empty"
 	}
-	return say.Textf("ends with entry %d of term %d", i, t)
+	return fmt.Sprintf("ends with entry %d of term %d", i, t)
 }
 
 // appendText tells of an append. What is committed it says as its sender knows it.
 func appendText(b *raft.AppendEntries) string {
 	committed := "no committed entry known"
 	if b.Commit > 0 {
-		committed = say.Textf("committed up to entry %d", b.Commit)
+		committed = fmt.Sprintf("committed up to entry %d", b.Commit)
 	}
 	if b.Heartbeat() {
 		return "heartbeat, " + committed
@@ -110,9 +111,9 @@ func appendText(b *raft.AppendEntries) string {
 	}
 	where := "at the start of the log"
 	if b.PrevIndex > 0 {
-		where = say.Textf("after entry %d of term %d", b.PrevIndex, b.PrevTerm)
+		where = fmt.Sprintf("after entry %d of term %d", b.PrevIndex, b.PrevTerm)
 	}
-	return say.Textf("%s %s, %s; %s",
+	return fmt.Sprintf("%s %s, %s; %s",
 		entries(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index), ofTerms(terms), where,
 		committed)
 }
@@ -122,34 +123,34 @@ func appendReplyText(b *raft.AppendEntriesReply) string {
 	case b.Success && b.Match == 0:
 		return "yes"
 	case b.Success:
-		return say.Textf("yes: my saved log matches yours up to entry %d", b.Match)
+		return fmt.Sprintf("yes: my saved log matches yours up to entry %d", b.Match)
 	case b.Why == raft.WhyUnquiesced:
 		return "I am no longer quiescent and need heartbeats"
 	case b.Why == raft.WhyStaleTerm, b.Why == raft.WhyLogMismatch,
 		b.Why == raft.WhyDiskFull && b.Hint == 0:
 		return "no: " + b.Why.String()
 	case b.Why == raft.WhyNone && b.Hint == 0: // other programs do not report why
-		return say.Textf("no, not after entry %d", b.Rejected)
+		return fmt.Sprintf("no, not after entry %d", b.Rejected)
 	case b.Why == raft.WhyNone:
-		return say.Textf("no, not after entry %d; try after entry %d", b.Rejected, b.Hint)
+		return fmt.Sprintf("no, not after entry %d; try after entry %d", b.Rejected, b.Hint)
 	}
-	return say.Textf("no, not after entry %d: %s; try after entry %d", b.Rejected, b.Why, b.Hint)
+	return fmt.Sprintf("no, not after entry %d: %s; try after entry %d", b.Rejected, b.Why, b.Hint)
 }
 
 func voteReplyText(b *raft.RequestVoteReply) string {
 	switch {
 	case b.Granted && b.Pre:
-		return say.Textf("would vote for you in term %d", b.ForTerm)
+		return fmt.Sprintf("would vote for you in term %d", b.ForTerm)
 	case b.Granted:
-		return say.Textf("votes for you in term %d", b.ForTerm)
+		return fmt.Sprintf("votes for you in term %d", b.ForTerm)
 	case b.Pre && b.Why == raft.WhyNone:
-		return say.Textf("would not vote for you in term %d", b.ForTerm)
+		return fmt.Sprintf("would not vote for you in term %d", b.ForTerm)
 	case b.Why == raft.WhyNone:
-		return say.Textf("does not vote for you in term %d", b.ForTerm)
+		return fmt.Sprintf("does not vote for you in term %d", b.ForTerm)
 	case b.Pre:
-		return say.Textf("would not vote for you in term %d: %s", b.ForTerm, b.Why)
+		return fmt.Sprintf("would not vote for you in term %d: %s", b.ForTerm, b.Why)
 	}
-	return say.Textf("does not vote for you in term %d: %s", b.ForTerm, b.Why)
+	return fmt.Sprintf("does not vote for you in term %d: %s", b.ForTerm, b.Why)
 }
 
 // MessageName names a message by its class: heartbeat, request for a vote, ...
@@ -190,16 +191,16 @@ func thing(m *raft.Message) string {
 func carriedText(ev *trace.Event, s *trace.State) string {
 	switch b := ev.Body.(type) {
 	case trace.Sent:
-		text := say.Textf("sends %v: %s", b.Message.To, MessageText(&b.Message))
+		text := fmt.Sprintf("sends %v: %s", b.Message.To, MessageText(&b.Message))
 		if ev.How == trace.Inferred {
 			text += " (seen only when it was received)"
 		}
 		return text
 	case trace.Delivered:
 		if m := messageOf(s, b.Msg); m != nil {
-			return say.Textf("receives from %v: %s", m.From, MessageText(m))
+			return fmt.Sprintf("receives from %v: %s", m.From, MessageText(m))
 		}
-		return say.Textf("receives message %d from %v", b.Msg.N, b.Msg.Node)
+		return fmt.Sprintf("receives message %d from %v", b.Msg.N, b.Msg.Node)
 	case trace.Dropped:
 		return message(s, b.Msg) + " " + droppedText(b.Why)
 	case trace.Duplicated:
@@ -210,7 +211,8 @@ func carriedText(ev *trace.Event, s *trace.State) string {
 	case trace.Rescheduled:
 		return message(s, b.Msg) + " " + rescheduledText(ev.At, &b, s)
 	case trace.Flow:
-		return say.Textf("%v sends %v %d messages of the class %v, %s in all, not shown one by one",
+		return fmt.Sprintf(
+			"%v sends %v %d messages of the class %v, %s in all, not shown one by one",
 			b.From, b.To, b.Count, b.Class, status.Bytes(b.Bytes))
 	}
 	return ""
@@ -292,23 +294,23 @@ func messageOf(s *trace.State, id trace.EventID) *raft.Message {
 // message names a message: the heartbeat from S1 to S3.
 func message(s *trace.State, id trace.EventID) string {
 	if m := messageOf(s, id); m != nil {
-		return say.Textf("The %s from %v to %v", thing(m), m.From, m.To)
+		return fmt.Sprintf("The %s from %v to %v", thing(m), m.From, m.To)
 	}
-	return say.Textf("Message %d from %v", id.N, id.Node)
+	return fmt.Sprintf("Message %d from %v", id.N, id.Node)
 }
 
 // clientText tells of a client's request.
 func clientText(ev *trace.Event, s *trace.State) string {
 	switch b := ev.Body.(type) {
 	case trace.Invoked:
-		return say.Textf("%s asks %v: %s", clientName(b.Client), b.Node,
+		return fmt.Sprintf("%s asks %v: %s", clientName(b.Client), b.Node,
 			status.Command(b.Op, b.Key, b.Value))
 	case trace.Requested:
 		return "receives the request: " + status.Command(b.Op, b.Key, b.Value)
 	case trace.Answered:
 		r := findOrNil(s, b.Request)
 		if r != nil && r.Op == "get" && b.Outcome == raft.OutcomeOK && b.Index > 0 {
-			return say.Textf("answers %s from its state machine, which includes entry %d",
+			return fmt.Sprintf("answers %s from its state machine, which includes entry %d",
 				status.Command(r.Op, r.Key, r.Value), b.Index)
 		}
 		return answeredText(&b, request(s, b.Request))
@@ -343,14 +345,14 @@ func answeredText(b *trace.Answered, what string) string {
 		if b.Index == 0 {
 			return "answers ok: " + what
 		}
-		return say.Textf("answers ok: %s is committed as entry %d", what, b.Index)
+		return fmt.Sprintf("answers ok: %s is committed as entry %d", what, b.Index)
 	case raft.OutcomeRefused:
 		if b.Why == raft.WhyNotLeader && b.Leader != 0 {
-			return say.Textf("refuses %s: it follows %v", what, b.Leader)
+			return fmt.Sprintf("refuses %s: it follows %v", what, b.Leader)
 		}
-		return withReason(say.Textf("refuses %s", what), b.Why)
+		return withReason(fmt.Sprintf("refuses %s", what), b.Why)
 	}
-	return withReason(say.Textf("answers that the outcome of %s is unknown", what), b.Why)
+	return withReason(fmt.Sprintf("answers that the outcome of %s is unknown", what), b.Why)
 }
 
 // withReason appends a reason to a sentence. Other programs may report none.
@@ -367,32 +369,32 @@ func clientName(number uint32) string {
 	if number == 0 {
 		return "A client"
 	}
-	return say.Textf("Client %d", number)
+	return fmt.Sprintf("Client %d", number)
 }
 
 // returnedText tells what a client learns: done, refused, or unknown, which is not refused.
 func returnedText(b *trace.Returned, what string, read bool) string {
 	who := clientName(b.Client)
-	text := say.Textf("%s gets no answer in time: the outcome of %s is unknown", who,
+	text := fmt.Sprintf("%s gets no answer in time: the outcome of %s is unknown", who,
 		what)
 	switch {
 	case b.Outcome == raft.OutcomeOK && b.Value != "" && b.Index == 0:
-		text = say.Textf("%s gets its answer: %s returns %s", who, what, status.Data(b.Value))
+		text = fmt.Sprintf("%s gets its answer: %s returns %s", who, what, status.Data(b.Value))
 	case b.Outcome == raft.OutcomeOK && b.Value != "":
-		text = say.Textf("%s gets its answer: %s returns %s as of entry %d", who, what,
+		text = fmt.Sprintf("%s gets its answer: %s returns %s as of entry %d", who, what,
 			status.Data(b.Value), b.Index)
 	case b.Outcome == raft.OutcomeOK && b.Index == 0:
-		text = say.Textf("%s gets its answer: %s is done", who, what)
+		text = fmt.Sprintf("%s gets its answer: %s is done", who, what)
 	case b.Outcome == raft.OutcomeOK && read:
-		text = say.Textf("%s gets its answer: %s returns nothing as of entry %d", who,
+		text = fmt.Sprintf("%s gets its answer: %s returns nothing as of entry %d", who,
 			what, b.Index)
 	case b.Outcome == raft.OutcomeOK:
-		text = say.Textf("%s gets its answer: %s is committed as entry %d", who, what,
+		text = fmt.Sprintf("%s gets its answer: %s is committed as entry %d", who, what,
 			b.Index)
 	case b.Outcome == raft.OutcomeRefused:
-		text = withReason(say.Textf("%s learns that %s was refused", who, what), b.Why)
+		text = withReason(fmt.Sprintf("%s learns that %s was refused", who, what), b.Why)
 	case b.Why != raft.WhyNone:
-		text = say.Textf("%s learns that the outcome of %s is unknown: %s", who, what,
+		text = fmt.Sprintf("%s learns that the outcome of %s is unknown: %s", who, what,
 			b.Why)
 	}
 	if b.Retry {

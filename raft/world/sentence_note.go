@@ -1,9 +1,10 @@
 package world
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -56,21 +57,21 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		if me != nil && me.Term < n.Term {
-			return say.Textf("moves from term %d to term %d: %s", me.Term, n.Term, n.Why)
+			return fmt.Sprintf("moves from term %d to term %d: %s", me.Term, n.Term, n.Why)
 		}
-		return say.Textf("moves to term %d: %s", n.Term, n.Why)
+		return fmt.Sprintf("moves to term %d: %s", n.Term, n.Why)
 	case raft.NoteBecameFollower:
 		return followerText(n, me)
 	case raft.NoteBecamePreCand:
 		if me != nil && me.Role == raft.PreCandidate {
-			return say.Textf("asks again for pre-votes for term %d: it got %s", n.Term,
+			return fmt.Sprintf("asks again for pre-votes for term %d: it got %s", n.Term,
 				electorateFor(s, me).share(granted(me), ""))
 		}
 		return "asks whether the others would vote for it (pre-vote): " + sinceText(ev, n, me)
 	case raft.NoteBecameCandidate:
 		return candidateText(ev, n, s, me)
 	case raft.NoteBecameLeader:
-		return say.Textf("becomes leader of term %d with %s", n.Term, votesText(n, s, me, "vote"))
+		return fmt.Sprintf("becomes leader of term %d with %s", n.Term, votesText(n, s, me, "vote"))
 	case raft.NoteDeadlineSet:
 		return deadlineText(n)
 	case raft.NoteQuorumLost:
@@ -80,7 +81,7 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 		if n.Count == 0 { // etcd's engine does not report the count
 			return "has not heard from a majority within a timeout"
 		}
-		return say.Textf("has heard from only %s within a timeout, counting itself",
+		return fmt.Sprintf("has heard from only %s within a timeout, counting itself",
 			ofAll(n.Count, s, me, "server", "servers"))
 	}
 	return "stops permanently: " + n.Why.String()
@@ -95,7 +96,7 @@ func ofAll(n uint32, s *trace.State, me *trace.NodeState, one, many string) stri
 	if len(voters.Voters) == 0 {
 		return count(n, one, many)
 	}
-	return say.Textf("%d of %d %s", n, len(voters.Voters), many)
+	return fmt.Sprintf("%d of %d %s", n, len(voters.Voters), many)
 }
 
 // isJoint reports whether a server, which may be nil, needs two majorities.
@@ -128,10 +129,10 @@ func sinceText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 		me.DeadlineFrom > 0 && sawWholeTimeout(me, ev.At)
 	switch {
 	case waits && me.Leader != 0:
-		return say.Textf("it has not heard from %v for %s", me.Leader,
+		return fmt.Sprintf("it has not heard from %v for %s", me.Leader,
 			status.Span(ev.At-me.DeadlineFrom))
 	case waits:
-		return say.Textf("its election timeout of %s has expired",
+		return fmt.Sprintf("its election timeout of %s has expired",
 			status.Span(me.Deadline-me.DeadlineFrom)) // a paused server notices it later
 	}
 	return n.Why.String()
@@ -146,13 +147,13 @@ func sawWholeTimeout(me *trace.NodeState, expired raft.Time) bool {
 }
 
 func candidateText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState) string {
-	text := say.Textf("becomes a candidate in term %d: ", n.Term)
+	text := fmt.Sprintf("becomes a candidate in term %d: ", n.Term)
 	switch {
 	case n.Why == raft.WhyPreVoteWon && me != nil && me.Pre && me.Role == raft.PreCandidate:
-		return say.Textf("%s%s would vote for it", text,
+		return fmt.Sprintf("%s%s would vote for it", text,
 			electorateFor(s, me).share(granted(me), ""))
 	case n.Why == raft.WhyElectionTimeout && me != nil && me.Role == raft.Candidate:
-		return say.Textf("%sit heard of no leader of term %d, and got %s", text, me.Term,
+		return fmt.Sprintf("%sit heard of no leader of term %d, and got %s", text, me.Term,
 			electorateFor(s, me).share(granted(me), "votes"))
 	}
 	return text + sinceText(ev, n, me)
@@ -165,7 +166,7 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 		case raft.Leader:
 			was = "steps down as leader: " // its term has moved on already where that is the cause
 			if n.Why != raft.WhyHigherTerm {
-				was = say.Textf("steps down as leader of term %d: ", me.Term)
+				was = fmt.Sprintf("steps down as leader of term %d: ", me.Term)
 			}
 		case raft.Candidate:
 			was = "stops being a candidate: "
@@ -178,9 +179,9 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 		return "becomes a voter"
 	case n.Why == raft.WhyLeaderFound && n.Peer != 0:
 		if was != "" {
-			return say.Textf("%sit follows %v, the leader of term %d", was, n.Peer, n.Term)
+			return fmt.Sprintf("%sit follows %v, the leader of term %d", was, n.Peer, n.Term)
 		}
-		return say.Textf("follows %v, because %v won the election of term %d", n.Peer, n.Peer,
+		return fmt.Sprintf("follows %v, because %v won the election of term %d", n.Peer, n.Peer,
 			n.Term)
 	case n.Why == raft.WhyHigherTerm && was != "" && me.Role != raft.Leader &&
 		me.SavedTerm == n.Term:
@@ -190,9 +191,9 @@ func followerText(n *raft.Note, me *trace.NodeState) string {
 	case n.Why == raft.WhyElectionTimeout && was != "": // etcd's engine names any timer this way
 		return was + raft.WhyNoQuorum.String()
 	case n.Why == raft.WhyHigherTerm && was != "":
-		return say.Textf("%sit has seen a higher term, %d", was, n.Term)
+		return fmt.Sprintf("%sit has seen a higher term, %d", was, n.Term)
 	case n.Why == raft.WhyHigherTerm:
-		return say.Textf("is a follower in term %d and knows no leader yet", n.Term)
+		return fmt.Sprintf("is a follower in term %d and knows no leader yet", n.Term)
 	case was != "":
 		return was + n.Why.String()
 	}
@@ -207,7 +208,7 @@ func deadlineText(n *raft.Note) string {
 	case n.Why == raft.WhyGrantedVote && n.Peer != 0:
 		why = "it has voted for " + n.Peer.String()
 	}
-	return say.Textf("resets its election timeout to %s: %s", status.Span(n.Left), why)
+	return fmt.Sprintf("resets its election timeout to %s: %s", status.Span(n.Left), why)
 }
 
 // createdText tells of entries that a leader made, and what the client wanted.
@@ -216,31 +217,32 @@ func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
 		return configEntryText(n)
 	}
 	if n.Why == raft.WhyNewTerm {
-		return say.Textf("appends %s, a no-op: a leader needs an entry from its own term before "+
+		return fmt.Sprintf("appends %s, a no-op: a leader needs an entry from its own term before "+
 			"it can commit", entries(n.From, n.To))
 	}
 	if n.Why == raft.WhySlowDisk {
-		return say.Textf("appends %s, a no-op, to measure whether the disk of a preferred server "+
-			"is still slow", entries(n.From, n.To))
+		return fmt.Sprintf("appends %s, a no-op, to measure whether the disk of a preferred "+
+			"server is still slow", entries(n.From, n.To))
 	}
 	if n.Why == raft.WhySlowMachine {
-		return say.Textf("appends %s, a no-op, to compare its state machine, which is stuck in a "+
-			"read, with the others", entries(n.From, n.To))
+		return fmt.Sprintf("appends %s, a no-op, to compare its state machine, which is stuck in "+
+			"a read, with the others", entries(n.From, n.To))
 	}
 	text := "appends " + entries(n.From, n.To)
 	r := requestAt(s, id, n.From)
 	switch {
 	case len(n.Entries) == 2 && n.Entries[1].Kind == trace.EntryDescription:
-		text = say.Textf("%s: %s", text,
+		text = fmt.Sprintf("%s: %s", text,
 			status.Command(trace.OpPropose, "", string(n.Entries[1].Data)))
 	case r != nil && n.From == n.To && r.Op != trace.OpPropose:
-		text = say.Textf("%s: %s", text, status.Command(r.Op, r.Key, r.Value))
+		text = fmt.Sprintf("%s: %s", text, status.Command(r.Op, r.Key, r.Value))
 	case n.Why == raft.WhyProposed && len(n.Entries) == 1 && r == nil:
-		text = say.Textf("%s for a client, %s", text, status.Bytes(uint64(len(n.Entries[0].Data))))
+		text = fmt.Sprintf("%s for a client, %s",
+			text, status.Bytes(uint64(len(n.Entries[0].Data))))
 	case n.Why == raft.WhyProposed:
 		text += " for a client"
 	default:
-		text = say.Textf("%s: %s", text, n.Why)
+		text = fmt.Sprintf("%s: %s", text, n.Why)
 	}
 	return text
 }
@@ -249,29 +251,30 @@ func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
 func snapshotText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteSnapshotOffered:
-		return say.Textf("sends %v its snapshot up to entry %d, %s: the entries that %v needs are "+
-			"no longer in its log", n.Peer, n.Index, status.Bytes(n.Size), n.Peer)
+		return fmt.Sprintf("sends %v its snapshot up to entry %d, %s: the entries that %v needs "+
+			"are no longer in its log", n.Peer, n.Index, status.Bytes(n.Size), n.Peer)
 	case raft.NoteSnapshotProgress:
-		return say.Textf("has received %s of %s of the snapshot from %v up to entry %d",
+		return fmt.Sprintf("has received %s of %s of the snapshot from %v up to entry %d",
 			status.Bytes(n.Offset), status.Bytes(n.Size), n.Peer, n.Index)
 	case raft.NoteSnapshotInstalled:
 		if n.Why == raft.WhySnapshotKeepsLog {
-			return say.Textf("installs the snapshot from %v up to entry %d and keeps the entries "+
-				"after it", n.Peer, n.Index)
+			return fmt.Sprintf("installs the snapshot from %v up to entry %d and keeps the "+
+				"entries after it", n.Peer, n.Index)
 		}
-		return say.Textf("installs the snapshot from %v up to entry %d in place of its log", n.Peer,
+		return fmt.Sprintf("installs the snapshot from %v up to entry %d in place of its log",
+			n.Peer,
 			n.Index)
 	case raft.NoteCompacted:
-		return say.Textf("removes the entries up to %d from its log: a snapshot contains them",
+		return fmt.Sprintf("removes the entries up to %d from its log: a snapshot contains them",
 			n.Index)
 	}
-	return say.Textf("saves a snapshot of its state up to entry %d, %s", n.Index,
+	return fmt.Sprintf("saves a snapshot of its state up to entry %d, %s", n.Index,
 		status.Bytes(n.Size))
 }
 
 // retentionText says why a leader no longer retains entries for a member that needed a snapshot.
 func retentionText(n *raft.Note) string {
-	text := say.Textf("stops retaining old entries for %v", n.Peer)
+	text := fmt.Sprintf("stops retaining old entries for %v", n.Peer)
 	switch n.Why {
 	case raft.WhyCaughtUp:
 		return text + ": that server has caught up"
@@ -289,19 +292,20 @@ func retentionText(n *raft.Note) string {
 func logText(n *raft.Note, me *trace.NodeState) string {
 	switch n.Kind {
 	case raft.NoteAppended:
-		return say.Textf("appends %s of term %d from %v", entries(n.From, n.To), n.LogTerm, n.Peer)
+		return fmt.Sprintf("appends %s of term %d from %v",
+			entries(n.From, n.To), n.LogTerm, n.Peer)
 	case raft.NoteTruncated:
 		return truncatedText(n, me)
 	case raft.NoteAppendRefused:
 		// The note does not say whether the message had entries.
-		text := say.Textf("rejects %v's message, which builds on entry %d: ", n.Peer, n.Index)
+		text := fmt.Sprintf("rejects %v's message, which builds on entry %d: ", n.Peer, n.Index)
 		switch {
 		case n.Why == raft.WhyLogTooShort && n.To == 0:
 			return text + "its own log is empty"
 		case n.Why == raft.WhyLogTooShort:
-			return say.Textf("%sits own log ends with entry %d", text, n.To)
+			return fmt.Sprintf("%sits own log ends with entry %d", text, n.To)
 		case n.Why == raft.WhyLogConflict:
-			return say.Textf("rejects %v's message: their logs disagree at entry %d "+
+			return fmt.Sprintf("rejects %v's message: their logs disagree at entry %d "+
 				"(term %d here, term %d there)", n.Peer, n.Index, refusedTerm(n, me), n.LogTerm)
 		}
 		return text + n.Why.String()
@@ -309,18 +313,18 @@ func logText(n *raft.Note, me *trace.NodeState) string {
 		return progressText(n)
 	case raft.NoteMessageIgnored:
 		if n.Why == raft.WhyStaleTerm && me != nil {
-			return say.Textf("ignores a message from %v: it is from term %d, and the current "+
+			return fmt.Sprintf("ignores a message from %v: it is from term %d, and the current "+
 				"term is %d",
 				n.Peer, n.Term, me.Term)
 		}
-		return say.Textf("ignores a message from %v: %s", n.Peer, n.Why)
+		return fmt.Sprintf("ignores a message from %v: %s", n.Peer, n.Why)
 	case raft.NoteProposalRefused:
 		if n.Why == raft.WhyNotLeader && n.Peer != 0 {
-			return say.Textf("refuses a request: it follows %v", n.Peer)
+			return fmt.Sprintf("refuses a request: it follows %v", n.Peer)
 		}
 		return "refuses a request: " + n.Why.String()
 	}
-	return say.Textf("decides something that this version does not know (%d)", uint8(n.Code))
+	return fmt.Sprintf("decides something that this version does not know (%d)", uint8(n.Code))
 }
 
 // refusedTerm returns the term of the entry at which a server's log disagrees with its leader's. It
@@ -345,21 +349,21 @@ func truncatedText(n *raft.Note, me *trace.NodeState) string {
 	case terms != "":
 		what += " " + terms
 	case n.From == n.To:
-		what = say.Textf("%s of term %d", what, n.LogTerm)
+		what = fmt.Sprintf("%s of term %d", what, n.LogTerm)
 	}
-	return say.Textf("removes %s: its leader %v has a different entry %d", what, n.Peer, n.From)
+	return fmt.Sprintf("removes %s: its leader %v has a different entry %d", what, n.Peer, n.From)
 }
 
 func progressText(n *raft.Note) string {
 	match := "does not know yet which entries " + n.Peer.String() + " has"
 	if n.Match > 0 {
-		match = say.Textf("has heard that %v has saved entries up to %d", n.Peer, n.Match)
+		match = fmt.Sprintf("has heard that %v has saved entries up to %d", n.Peer, n.Match)
 	}
 	switch n.State {
 	case raft.Probe:
-		return say.Textf("%s, and tries entry %d next", match, n.Next)
+		return fmt.Sprintf("%s, and tries entry %d next", match, n.Next)
 	case raft.Snapshot:
 		return match + ", and sends it a snapshot"
 	}
-	return say.Textf("%s, and sends entries starting at %d", match, n.Next)
+	return fmt.Sprintf("%s, and sends entries starting at %d", match, n.Next)
 }

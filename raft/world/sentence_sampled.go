@@ -1,9 +1,10 @@
 package world
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // observedText describes a note about a state that was observed, by polling a server or by reading
@@ -15,9 +16,9 @@ func observedText(id raft.NodeID, n *raft.Note) string {
 	case n.Kind == raft.NoteTruncated:
 		return inferredLogText(n)
 	case n.Kind == raft.NoteCreated:
-		return say.Textf("has %s", entries(n.From, n.To))
+		return fmt.Sprintf("has %s", entries(n.From, n.To))
 	case n.Kind == raft.NoteSnapshotInstalled:
-		return say.Textf("has a snapshot up to entry %d", n.Index)
+		return fmt.Sprintf("has a snapshot up to entry %d", n.Index)
 	}
 	return sampledText(n)
 }
@@ -27,39 +28,39 @@ func observedText(id raft.NodeID, n *raft.Note) string {
 func sampledText(n *raft.Note) string {
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
-		return say.Textf("is in term %d", n.Term)
+		return fmt.Sprintf("is in term %d", n.Term)
 	case raft.NoteBecameLeader:
 		if n.Term == 0 { // only other servers have named this leader, so its term is not known
 			return "leads"
 		}
-		return say.Textf("leads term %d", n.Term)
+		return fmt.Sprintf("leads term %d", n.Term)
 	case raft.NoteBecameCandidate:
-		return say.Textf("is a candidate in term %d", n.Term)
+		return fmt.Sprintf("is a candidate in term %d", n.Term)
 	case raft.NoteBecamePreCand:
 		return "asks for pre-votes"
 	case raft.NoteVoteGranted:
-		return say.Textf("has voted for %v in term %d", n.Peer, n.Term)
+		return fmt.Sprintf("has voted for %v in term %d", n.Peer, n.Term)
 	case raft.NoteBecameFollower, raft.NoteBecameLearner:
 		if n.Peer == 0 {
-			return say.Textf("knows no leader in term %d", n.Term)
+			return fmt.Sprintf("knows no leader in term %d", n.Term)
 		}
 		if n.Kind == raft.NoteBecameLearner {
-			return say.Textf("is a learner and follows %v in term %d", n.Peer, n.Term)
+			return fmt.Sprintf("is a learner and follows %v in term %d", n.Peer, n.Term)
 		}
-		return say.Textf("follows %v in term %d", n.Peer, n.Term)
+		return fmt.Sprintf("follows %v in term %d", n.Peer, n.Term)
 	case raft.NoteDeadlineSet:
 		if n.Left == 0 {
 			return "stops its election timer"
 		}
-		return say.Textf("sets its election timer to %s", status.Span(n.Left))
+		return fmt.Sprintf("sets its election timer to %s", status.Span(n.Left))
 	case raft.NoteTransferBegun:
-		return say.Textf("hands over to %v", n.Peer)
+		return fmt.Sprintf("hands over to %v", n.Peer)
 	case raft.NoteTransferEnded:
 		return "is no longer handing over leadership"
 	case raft.NoteCommitAdvanced:
-		return say.Textf("knows that the entries up to %d are committed", n.Index)
+		return fmt.Sprintf("knows that the entries up to %d are committed", n.Index)
 	case raft.NoteAppended:
-		return say.Textf("has %s", entries(n.From, n.To))
+		return fmt.Sprintf("has %s", entries(n.From, n.To))
 	case raft.NoteProgress:
 		return progressText(n)
 	case raft.NoteConfigured:

@@ -3,9 +3,10 @@ package world
 // This file describes the decisions about votes.
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -14,20 +15,20 @@ import (
 func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	if !n.Pre {
 		if me != nil && me.Term == n.Term && me.Vote == n.Peer {
-			return say.Textf("votes for %v in term %d again: its first answer may have been lost",
+			return fmt.Sprintf("votes for %v in term %d again: its first answer may have been lost",
 				n.Peer, n.Term)
 		}
 		if me != nil && me.Term == n.Term && me.Vote != 0 {
-			return say.Textf("votes for %v in term %d, although it has already voted for %v",
+			return fmt.Sprintf("votes for %v in term %d, although it has already voted for %v",
 				n.Peer, n.Term, me.Vote)
 		}
 		if me != nil && me.Boot <= 1 { // who has restarted may have forgotten one, as bugs have it
-			return say.Textf("votes for %v, its first vote in term %d", n.Peer, n.Term)
+			return fmt.Sprintf("votes for %v, its first vote in term %d", n.Peer, n.Term)
 		}
-		return say.Textf("votes for %v in term %d", n.Peer, n.Term)
+		return fmt.Sprintf("votes for %v in term %d", n.Peer, n.Term)
 	}
 
-	text := say.Textf("would vote for %v in term %d", n.Peer, n.Term)
+	text := fmt.Sprintf("would vote for %v in term %d", n.Peer, n.Term)
 	c := find(s, n.Peer)
 	if me == nil || !facts.Running(c) || c.Role != raft.PreCandidate {
 		return text
@@ -39,9 +40,9 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 		if own.Index == 0 {
 			return text + ": both logs are empty"
 		}
-		return say.Textf("%s: both logs end with entry %d of term %d", text, own.Index, own.Term)
+		return fmt.Sprintf("%s: both logs end with entry %d of term %d", text, own.Index, own.Term)
 	case facts.LogBehind(own, theirs) != 0:
-		return say.Textf("%s: the log of %v %s, its own %s", text, n.Peer,
+		return fmt.Sprintf("%s: the log of %v %s, its own %s", text, n.Peer,
 			endsText(theirs.Index, theirs.Term), endsText(own.Index, own.Term))
 	}
 	return text
@@ -49,9 +50,9 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 
 // refusedText describes a refused vote, with the values that caused the refusal.
 func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
-	text := say.Textf("does not vote for %v in term %d: ", n.Peer, n.Term)
+	text := fmt.Sprintf("does not vote for %v in term %d: ", n.Peer, n.Term)
 	if n.Pre {
-		text = say.Textf("would not vote for %v in term %d: ", n.Peer, n.Term)
+		text = fmt.Sprintf("would not vote for %v in term %d: ", n.Peer, n.Term)
 	}
 	if me == nil {
 		return text + n.Why.String()
@@ -62,21 +63,21 @@ func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
 	case n.Why == raft.WhyLogBehindTerm && !n.Pre && me.Leader == n.Peer && last.Term == n.Term:
 		return text + "the request is late, and it already has newer entries from that server"
 	case n.Why == raft.WhyLogBehindTerm || n.Why == raft.WhyLogBehindIndex:
-		return say.Textf("%sthe log of %v %s, its own %s", text, n.Peer,
+		return fmt.Sprintf("%sthe log of %v %s, its own %s", text, n.Peer,
 			endsText(n.Index, n.LogTerm), endsText(last.Index, last.Term))
 	case n.Why == raft.WhyAlreadyVoted && me.Vote == me.ID:
 		return text + "it has already voted for itself"
 	case n.Why == raft.WhyAlreadyVoted && me.Vote != 0:
-		return say.Textf("%sit has already voted for %v in this term", text, me.Vote)
+		return fmt.Sprintf("%sit has already voted for %v in this term", text, me.Vote)
 	case n.Why == raft.WhyStaleTerm:
-		return say.Textf("%sit is already in term %d", text, me.Term)
+		return fmt.Sprintf("%sit is already in term %d", text, me.Term)
 	case n.Why == raft.WhyLeaderAlive && me.Role == raft.Leader:
-		return say.Textf("%sit leads term %d itself", text, me.Term)
+		return fmt.Sprintf("%sit leads term %d itself", text, me.Term)
 	case n.Why == raft.WhyLeaderAlive && me.Leader != 0 && me.DeadlineFrom > 0:
-		return say.Textf("%sit heard from its leader %v %s", text, me.Leader,
+		return fmt.Sprintf("%sit heard from its leader %v %s", text, me.Leader,
 			ago(ev.At-me.DeadlineFrom))
 	case n.Why == raft.WhyLeaderKnown && me.Leader != 0:
-		return say.Textf("%s%v leads this term", text, me.Leader)
+		return fmt.Sprintf("%s%v leads this term", text, me.Leader)
 	}
 	return text + n.Why.String()
 }
@@ -88,11 +89,11 @@ func ballotText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeSta
 		what = "pre-vote"
 	}
 	if n.Kind == raft.NoteVoteDenied {
-		return say.Textf("gets no %s from %v for term %d: %s", what, n.Peer, n.Term, n.Why)
+		return fmt.Sprintf("gets no %s from %v for term %d: %s", what, n.Peer, n.Term, n.Why)
 	}
 	whose := "the " + what + " of " + n.Peer.String()
 	if n.Peer == ev.ID.Node {
 		whose = "its own " + what
 	}
-	return say.Textf("counts %s for term %d: %s so far", whose, n.Term, votesText(n, s, me, what))
+	return fmt.Sprintf("counts %s for term %d: %s so far", whose, n.Term, votesText(n, s, me, what))
 }

@@ -1,8 +1,9 @@
 package world
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -28,17 +29,17 @@ func applySetting(s *trace.State, at raft.Time, c *trace.SettingChanged) {
 func settingText(c *trace.SettingChanged) string {
 	switch s := &c.Settings; c.Setting {
 	case trace.SettingRoundTrip:
-		return say.Textf("The round trip is now %d ms", int64(s.RoundTrip/raft.Millisecond))
+		return fmt.Sprintf("The round trip is now %d ms", int64(s.RoundTrip/raft.Millisecond))
 	case trace.SettingLoss:
 		if s.Loss == 0 {
 			return "The network now loses no messages"
 		}
-		return say.Textf("The network now loses %s of the messages", share("", s.Loss))
+		return fmt.Sprintf("The network now loses %s of the messages", share("", s.Loss))
 	case trace.SettingElectionTimeout:
 		if ms := s.ElectionMin / raft.Millisecond; ms == s.ElectionMax/raft.Millisecond {
-			return say.Textf("The election timeout is now always %d ms", int64(ms))
+			return fmt.Sprintf("The election timeout is now always %d ms", int64(ms))
 		}
-		return say.Textf("The election timeout is now %d to %d ms",
+		return fmt.Sprintf("The election timeout is now %d to %d ms",
 			int64(s.ElectionMin/raft.Millisecond), int64(s.ElectionMax/raft.Millisecond))
 	case trace.SettingElections:
 		if s.ManualElections {
@@ -46,7 +47,7 @@ func settingText(c *trace.SettingChanged) string {
 		}
 		return "Elections now start by timer"
 	case trace.SettingClients:
-		return say.Textf("The number of other clients is now %d", s.Clients)
+		return fmt.Sprintf("The number of other clients is now %d", s.Clients)
 	}
 	return "A setting has changed"
 }

@@ -1,13 +1,13 @@
 package world
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -17,7 +17,7 @@ const mostNames = 5
 // namesOrCount lists a few servers and counts many.
 func namesOrCount(ids []raft.NodeID) string {
 	if len(ids) > mostNames {
-		return say.Textf("%d servers", len(ids))
+		return fmt.Sprintf("%d servers", len(ids))
 	}
 	return wordlist.Servers(ids)
 }
@@ -25,9 +25,9 @@ func namesOrCount(ids []raft.NodeID) string {
 // entries names one entry, or several by where they begin and end.
 func entries(from, to raft.Index) string {
 	if from >= to {
-		return say.Textf("entry %d", to)
+		return fmt.Sprintf("entry %d", to)
 	}
-	return say.Textf("entries %d to %d", from, to)
+	return fmt.Sprintf("entries %d to %d", from, to)
 }
 
 // termsOf names the terms that entries of a log really have, in the order of the log: of term 2, of
@@ -63,7 +63,7 @@ func Moment(t raft.Time) string {
 		sign, t = "-", -t
 	}
 	millis := strconv.FormatInt(int64(t%raft.Second/raft.Millisecond+1000), 10)
-	return say.Textf("%s%d.%s s", sign, int64(t/raft.Second), millis[1:])
+	return fmt.Sprintf("%s%d.%s s", sign, int64(t/raft.Second), millis[1:])
 }
 
 // ago says how long ago something was.
@@ -79,20 +79,20 @@ func count[T uint32 | uint64 | int](n T, one, many string) string {
 	if n == 1 {
 		return "1 " + one
 	}
-	return say.Textf("%d %s", uint64(n), many)
+	return fmt.Sprintf("%d %s", uint64(n), many)
 }
 
 // LogText gives a log as runs of one term: 1-3@1 4@2; [8] stands for a compacted beginning up to 8.
 func LogText(l *trace.Log) string {
 	var parts []string
 	if l.Base.Index > 0 {
-		parts = append(parts, say.Textf("[%d@%d]", l.Base.Index, l.Base.Term))
+		parts = append(parts, fmt.Sprintf("[%d@%d]", l.Base.Index, l.Base.Term))
 	}
 	for _, r := range l.Runs {
 		if r.From == r.To {
-			parts = append(parts, say.Textf("%d@%d", r.From, r.Term))
+			parts = append(parts, fmt.Sprintf("%d@%d", r.From, r.Term))
 		} else {
-			parts = append(parts, say.Textf("%d-%d@%d", r.From, r.To, r.Term))
+			parts = append(parts, fmt.Sprintf("%d-%d@%d", r.From, r.To, r.Term))
 		}
 	}
 	if len(parts) == 0 {

@@ -21,7 +21,7 @@ type budget struct {
 // maxFeatureBytes is the default limit for a feature that is fetched on demand.
 const maxFeatureBytes = 1_500_000
 
-var firstLoad = budget{"the first load", 3_300_000}
+var firstLoad = budget{"the first load", 3_400_000}
 
 // askTranslation matches the folder of a translation of Ask. A visitor reads only one of them.
 var askTranslation = regexp.MustCompile(`^` + askDir + `/\w\w/`)

@@ -25,7 +25,7 @@ func withoutCompression(t *testing.T) {
 func TestOnlyTheCheckFailsIfADownloadExceedsItsBudget(t *testing.T) {
 	testenv.Slow(t)
 	withoutCompression(t)
-	for name, budget := range map[string]int{"dist/stage-0.wasm": 3_300_000,
+	for name, budget := range map[string]int{"dist/stage-0.wasm": 3_400_000,
 		"dist/lab-0.wasm": 2_800_000, "dist/etcd-0.wasm": 2_000_000, "dist/script-0.wasm": 2_000_000,
 		"dist/kit-0.wasm": 1_500_000, "dist/film-0.wasm": 1_500_000, "dist/ask/index.json": 1_500_000,
 		"features/dare/dare.css": 1_500_000} {

@@ -8,9 +8,9 @@ package wire
 import (
 	"encoding/binary"
 	"errors"
+	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -24,9 +24,6 @@ const (
 
 // Type is the first byte of a frame. Values are frozen.
 type Type byte
-
-// Uint64 gives the type's number for texts; it makes Type a say.Number.
-func (t Type) Uint64() uint64 { return uint64(t) }
 
 // The types of frame: those from a viewer, then those to one.
 const (
@@ -178,12 +175,12 @@ func Split(frame []byte) (t Type, stream uint64, payload []byte, err error) {
 		most = MaxUp
 	}
 	if len(frame) > most {
-		return t, 0, nil, say.Errorf("wire: a frame of type %d has %d bytes, over the %d allowed",
+		return t, 0, nil, fmt.Errorf("wire: a frame of type %d has %d bytes, over the %d allowed",
 			t, len(frame), most)
 	}
 	stream, n := binary.Uvarint(frame[1:])
 	if n <= 0 {
-		return t, 0, nil, say.Errorf("wire: a frame of type %d at byte 1: its stream number is "+
+		return t, 0, nil, fmt.Errorf("wire: a frame of type %d at byte 1: its stream number is "+
 			"truncated", t)
 	}
 	return t, stream, frame[1+n:], nil
@@ -234,7 +231,7 @@ func Decode(frame []byte) (stream uint64, b Body, err error) {
 	case TypeEnd:
 		b = End{Why: r.text()}
 	default:
-		return stream, nil, say.Errorf("wire: a frame of type %d is %w", t, ErrUnknown)
+		return stream, nil, fmt.Errorf("wire: a frame of type %d is %w", t, ErrUnknown)
 	}
 	if r.err != nil {
 		return stream, nil, r.err

@@ -2,10 +2,10 @@ package wire
 
 import (
 	"errors"
+	"fmt"
 	"io"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -170,7 +170,7 @@ func (r *Remote) Feed(frame []byte) error {
 			r.why = b.Why
 		}
 	default:
-		return say.Errorf("wire: a frame of type %d is not for a viewer", t)
+		return fmt.Errorf("wire: a frame of type %d is not for a viewer", t)
 	}
 	return nil
 }
@@ -314,7 +314,7 @@ func (r *Remote) look() bool {
 func (r *Remote) decode() {
 	rest, err := r.dec.Next(r.rest, &r.ahead)
 	if err != nil {
-		r.damage = say.Errorf("wire: a frame of events: %w", err)
+		r.damage = fmt.Errorf("wire: a frame of events: %w", err)
 		r.ended, r.why = true, r.damage.Error()
 		return
 	}
@@ -344,11 +344,11 @@ func (r *Remote) miss(f held) {
 // Do implements trace.Source.
 func (r *Remote) Do(c trace.Command) error {
 	if r.ended {
-		return say.Errorf("wire: %s: the source has ended: %s", c.Kind, r.why)
+		return fmt.Errorf("wire: %s: the source has ended: %s", c.Kind, r.why)
 	}
 	b := Append(nil, r.stream, Do{Command: c})
 	if len(b) > MaxUp {
-		return say.Errorf("wire: %s: the command has %d bytes, over the %d allowed",
+		return fmt.Errorf("wire: %s: the command has %d bytes, over the %d allowed",
 			c.Kind, len(b), MaxUp)
 	}
 	r.send(b)

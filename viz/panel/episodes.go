@@ -4,6 +4,7 @@ package panel
 // history. traffic.go adds the rows about requests.
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 
@@ -13,7 +14,6 @@ import (
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -110,7 +110,7 @@ func (b *Book) episodeRow(p *history.Episode) EpisodeRow {
 		row.Row = Row{K: noEvent, At: p.At - raft.Time(b.header.Epoch), Icon: p.Icon, Text: p.Text,
 			Term: p.Term}
 		// The episodes about two links of one server can begin with the same report.
-		row.Key = say.Textf("%s %d %d %s", string(p.Kind), int64(p.Servers[0]), int64(p.At),
+		row.Key = fmt.Sprintf("%s %d %d %s", string(p.Kind), int64(p.Servers[0]), int64(p.At),
 			wordlist.Servers(p.Peers))
 	} else {
 		row.Row = b.historyRow(first)

@@ -4,6 +4,7 @@ package panel
 // each direction, and gets one row.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,7 +12,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -134,7 +134,8 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 		}
 		names[side] = joinSome(members, ", ")
 	}
-	return say.Textf("The network is split into %d sides: %s", sides.Count, joinSome(names, " | "))
+	return fmt.Sprintf("The network is split into %d sides: %s",
+		sides.Count, joinSome(names, " | "))
 }
 
 func isHeal(l trace.LinkSet) bool { return !l.Link.Cut }

@@ -6,6 +6,7 @@ package panel
 // stopped retrying.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
@@ -13,7 +14,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -103,11 +103,11 @@ func resultText(r *receipts.Receipt, result *trace.Returned) string {
 		case r.AnsweredBy == 0, r.Attempts == 1 && r.AnsweredBy == r.Asked && !r.IsAdmin():
 			return ""
 		case r.IsRead():
-			return say.Textf("You get the answer from %v: %s", r.AnsweredBy, what)
+			return fmt.Sprintf("You get the answer from %v: %s", r.AnsweredBy, what)
 		}
-		return say.Textf("You get a confirmation from %v: %s", r.AnsweredBy, what)
+		return fmt.Sprintf("You get a confirmation from %v: %s", r.AnsweredBy, what)
 	case raft.OutcomeRefused:
-		text := say.Textf("You learn that %v refused %s", r.Last.Node, what)
+		text := fmt.Sprintf("You learn that %v refused %s", r.Last.Node, what)
 		if result.Why != raft.WhyNone {
 			text += ": " + status.RefusalText(r.Op, result.Why)
 		}
@@ -115,7 +115,7 @@ func resultText(r *receipts.Receipt, result *trace.Returned) string {
 	}
 
 	if result.Why == raft.WhyNone {
-		return say.Textf("You get no answer in time: the outcome of %s is unknown", what)
+		return fmt.Sprintf("You get no answer in time: the outcome of %s is unknown", what)
 	}
-	return say.Textf("You learn that the outcome of %s is unknown: %s", what, result.Why)
+	return fmt.Sprintf("You learn that the outcome of %s is unknown: %s", what, result.Why)
 }

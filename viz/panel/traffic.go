@@ -3,12 +3,12 @@ package panel
 // This file keeps the requests of a busy live cluster from burying its episodes.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -109,7 +109,7 @@ func (b *Book) fold(rows []Row) EpisodeRow {
 		if r.Icon == eventicon.Commit && t.since > 0 && r.Last > t.commit+1 &&
 			r.At >= t.since+raft.Second {
 			span := r.At - t.since + raft.Second/2
-			row.Icon, row.Text = eventicon.Commit, say.Textf("%d entries committed in %s",
+			row.Icon, row.Text = eventicon.Commit, fmt.Sprintf("%d entries committed in %s",
 				r.Last-t.commit, status.RoundSpan(span-span%raft.Second))
 			break
 		}

@@ -6,10 +6,10 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
@@ -19,7 +19,7 @@ func main() { worker.Serve(open, nil) }
 // open makes a source of what the page asks for.
 func open(uri string) (trace.Source, error) {
 	if !strings.HasPrefix(uri, "sim:") {
-		return nil, say.Errorf("the engine opens addresses that begin with sim:, not %q",
+		return nil, fmt.Errorf("the engine opens addresses that begin with sim:, not %q",
 			uri[:min(len(uri), 40)])
 	}
 	r, err := branch.Open(uri) // with the right rules: bugs are in the kit

@@ -9,10 +9,10 @@
 package main
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/engine/etcd"
@@ -24,7 +24,7 @@ func main() { worker.Serve(open, nil) }
 // open starts the simulation that uri describes.
 func open(uri string) (trace.Source, error) {
 	if strings.Contains(uri, "store=browser") || strings.Contains(uri, "store=moment") {
-		return nil, say.Errorf(
+		return nil, fmt.Errorf(
 			"a cluster that begins with disks of another run has Raftarium's engine")
 	}
 	r, err := branch.OpenWith(uri, func(cfg *sim.Config) {

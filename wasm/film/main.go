@@ -14,9 +14,9 @@
 //	{type: "mp4-header"}     the part of an MP4 file that precedes the encoded frames
 //
 // JavaScript encoders would be a tenth of this program's size, but they would have to be committed,
-// or be missing from a build without npm. The program is not part of wasm/kit because its libraries
-// link fmt and reflect, which a visitor who opens a recording should not download. The browser
-// compresses the video, with WebCodecs.
+// or be missing from a build without npm. The program is not part of wasm/kit because a visitor who
+// opens a recording should not download its encoders. The browser compresses the video, with
+// WebCodecs.
 package main
 
 import (

@@ -8,6 +8,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"strings"
 	"syscall/js"
@@ -17,7 +18,6 @@ import (
 	"github.com/raftarium/raftarium/raft/export"
 	"github.com/raftarium/raftarium/raft/moment"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
@@ -55,7 +55,7 @@ func (k *kit) open(uri string) (trace.Source, error) {
 	}
 	switch {
 	case !strings.HasPrefix(uri, "rec:"):
-		return nil, say.Errorf("the kit opens recordings, not %q", uri[:min(len(uri), 40)])
+		return nil, fmt.Errorf("the kit opens recordings, not %q", uri[:min(len(uri), 40)])
 	case k.err != nil:
 		return nil, errors.New(plain(k.err))
 	}
@@ -108,7 +108,7 @@ func (k *kit) ask(wish js.Value) {
 // take opens a file and tells the page what it is.
 func (k *kit) take(file js.Value) {
 	if n := file.Get("byteLength").Int(); n > export.Most {
-		k.err = say.Errorf("the file has %d MB, and a page opens %d at most", n>>20,
+		k.err = fmt.Errorf("the file has %d MB, and a page opens %d at most", n>>20,
 			export.Most>>20)
 	} else {
 		k.recording, k.err = export.Open(worker.Bytes(file))

@@ -4,6 +4,7 @@ package history
 // and what was observed of the old leader.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/eventicon"
@@ -11,7 +12,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // unmeasuredOutage is how far back the cause of a change of leader is searched for, if the length
@@ -87,7 +87,7 @@ func (g *grouper) explainElections() {
 
 		term := ""
 		if p.Term != 0 {
-			term = say.Textf(" in term %d", p.Term)
+			term = fmt.Sprintf(" in term %d", p.Term)
 		}
 
 		switch {
@@ -96,11 +96,11 @@ func (g *grouper) explainElections() {
 		case p.Outage == nil && (first.Polled || first.Kind == Follows):
 			continue // it may have won long before
 		case p.Outage == nil:
-			p.Title = say.Textf("%v won term %d.", leader, p.Term)
+			p.Title = fmt.Sprintf("%v won term %d.", leader, p.Term)
 		case leader == p.Peers[0]:
-			p.Title, p.Text = say.Textf("%v was elected again%s.", leader, term), g.explain(p)
+			p.Title, p.Text = fmt.Sprintf("%v was elected again%s.", leader, term), g.explain(p)
 		default:
-			p.Title = say.Textf("%v took over from %v%s.", leader, p.Peers[0], term)
+			p.Title = fmt.Sprintf("%v took over from %v%s.", leader, p.Peers[0], term)
 			p.Text = g.explain(p)
 		}
 	}
@@ -197,12 +197,12 @@ func (g *grouper) explain(p *Episode) string {
 	} else if handover != nil {
 		p.Outage.Planned = slices.Contains([]string{"", "asked", "stopping", "preferred"},
 			handover.Why)
-		text = say.Textf("%v handed over leadership%s.", old, handoverReasons[handover.Why])
+		text = fmt.Sprintf("%v handed over leadership%s.", old, handoverReasons[handover.Why])
 	} else if g.lastBefore(p, isTransferCampaign) != nil { // only the winner has recorded it
 		p.Outage.Planned = g.shutDownDuring(p, old)
-		text = say.Textf("%v handed over leadership.", old)
+		text = fmt.Sprintf("%v handed over leadership.", old)
 		if p.Outage.Planned {
-			text = say.Textf("%v handed over leadership%s.", old, handoverReasons["stopping"])
+			text = fmt.Sprintf("%v handed over leadership%s.", old, handoverReasons["stopping"])
 		} else if cause := g.cause(p); cause != unknownCause {
 			text = cause + " " + text
 		}
@@ -297,7 +297,7 @@ func (g *grouper) cause(p *Episode) string {
 		if found.Events[0].is(condition.NotResponding) && found.From > p.At-margin/4 {
 			// No election timeout has passed, so it may have handed over while it was shutting
 			// down.
-			return say.Textf("%v stopped responding at about the same time.", old)
+			return fmt.Sprintf("%v stopped responding at about the same time.", old)
 		}
 		return found.cause
 	}
@@ -306,11 +306,11 @@ func (g *grouper) cause(p *Episode) string {
 	has := func(matches func(*Event) bool) bool { return g.lastBefore(p, matches) != nil }
 	switch {
 	case slices.ContainsFunc(g.between(p.Outage.Previous, p.At), lostQuorum):
-		return say.Textf("%v stepped down because it did not hear from a majority.", old)
+		return fmt.Sprintf("%v stepped down because it did not hear from a majority.", old)
 	case has(func(e *Event) bool { return e.topic() == linkCut }):
 		return "Links had been cut on purpose."
 	case has(func(e *Event) bool { return e.Kind == Silent && e.Node == old }):
-		return say.Textf("%v had stopped responding.", old)
+		return fmt.Sprintf("%v had stopped responding.", old)
 	}
 	return unknownCause
 }

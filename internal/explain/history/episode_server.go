@@ -3,6 +3,7 @@ package history
 // This file finds the episodes of single servers, and the changes of members.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -13,7 +14,6 @@ import (
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // reconnectTime is how long a peer may still report a failed link after a server has returned.
@@ -128,9 +128,9 @@ func (g *grouper) describe(p *Episode) {
 	case Installed:
 		p.Title = p.fill("{server} installed a snapshot.")
 		if count > 1 {
-			p.Title = say.Textf("%v installed %d snapshots.", first.Node, count)
+			p.Title = fmt.Sprintf("%v installed %d snapshots.", first.Node, count)
 		} else if first.Bytes > 0 {
-			p.Title = say.Textf("%v installed a snapshot of %s.", first.Node,
+			p.Title = fmt.Sprintf("%v installed a snapshot of %s.", first.Node,
 				status.Bytes(first.Bytes))
 		}
 	case Members:
@@ -152,13 +152,13 @@ func (g *grouper) describeMembers(p *Episode) {
 	first := p.Events[0]
 	p.Title = "The membership changed."
 	if first.Why == becomesVoter || first.Why == becomesLearner {
-		p.Title = say.Textf("%v became a %s.", first.Peer, first.Why)
+		p.Title = fmt.Sprintf("%v became a %s.", first.Peer, first.Why)
 	}
 	if first.Why != isRemoved {
 		return
 	}
 
-	p.Title = say.Textf("%v was removed.", first.Peer)
+	p.Title = fmt.Sprintf("%v was removed.", first.Peer)
 	p.Servers, p.Peers, p.cause = []raft.NodeID{first.Peer}, p.Servers, p.Title
 	for _, e := range g.unassigned {
 		if e.is(condition.LinkDown) && e.Peer == first.Peer && e.At < p.At && e.Until > p.At {
@@ -201,7 +201,7 @@ func (g *grouper) describeStart(p *Episode) {
 	case p.Kind == Started:
 		p.Title = p.fill("{server} started without saved data.")
 	case count > 1:
-		p.Title = say.Textf("%v restarted %d times in %s.", id, count, about(p.Until-p.At))
+		p.Title = fmt.Sprintf("%v restarted %d times in %s.", id, count, about(p.Until-p.At))
 	case unexplained:
 		p.Title = p.fill("{peers} could not reach {server} for " + about(p.Until-p.At) +
 			". Then {server} restarted.")
@@ -219,7 +219,7 @@ func (g *grouper) describeStall(p *Episode) {
 		p.Text = stall.evidence()
 	} else {
 		p.Title = p.fill("The process of {server} stalled repeatedly.")
-		p.Text = say.Textf("Over %s, it was paused or got no CPU time for %s in total.",
+		p.Text = fmt.Sprintf("Over %s, it was paused or got no CPU time for %s in total.",
 			about(stall.Until-stall.At), about(stall.Took))
 	}
 	p.cause = p.Title

@@ -7,11 +7,11 @@
 package latencytext
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -39,11 +39,11 @@ func WithoutCause(ev *trace.Event, text string) string {
 func waitText(n *raft.Note) string {
 	switch {
 	case n.Why == raft.WhySlowLink && n.Left == 0:
-		return say.Textf("gets prompt replies from %v again", n.Peer)
+		return fmt.Sprintf("gets prompt replies from %v again", n.Peer)
 	case n.Why == raft.WhySlowLink:
-		return say.Textf("waits %s for a reply from %v", status.Span(n.Left), n.Peer)
+		return fmt.Sprintf("waits %s for a reply from %v", status.Span(n.Left), n.Peer)
 	case n.Left == 0:
 		return "saves entries promptly again"
 	}
-	return say.Textf("takes %s to save an entry", status.Span(n.Left))
+	return fmt.Sprintf("takes %s to save an entry", status.Span(n.Left))
 }

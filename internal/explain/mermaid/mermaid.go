@@ -4,7 +4,7 @@
 // arrives, and says when it was sent if its sender has done something else since then. A message
 // whose arrival is not in the diagram is a note. A bar on a server's lifeline means that it leads.
 //
-// The package is linked into the web UI's WebAssembly binary, so it must not import fmt or regexp.
+// The package is linked into the web UI's WebAssembly binary, so it must not import regexp.
 package mermaid
 
 import (

@@ -3,10 +3,10 @@ package sequence
 // This file collects the drawn steps in cells, and the messages in lines.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 const (
@@ -219,7 +219,7 @@ func (a *arranger) requestName(q *request, c *cell) string {
 	}
 	name := callLabel(q, a.names).String()
 	if q.isRead() { // a value follows
-		return say.Textf("%s:", name)
+		return fmt.Sprintf("%s:", name)
 	}
 	return name
 }

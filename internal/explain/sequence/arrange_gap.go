@@ -3,10 +3,10 @@ package sequence
 // This file adds the rows that span all lifelines: waits, folds and banners.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -221,8 +221,8 @@ func (a *arranger) alteredLinksText(links []trace.LinkSet) string {
 	first := links[0]
 	reverse := trace.LinkSet{From: first.To, To: first.From, Link: first.Link}
 	if len(links) != 2 || links[1] != reverse {
-		return say.Textf("%d links change", len(links))
+		return fmt.Sprintf("%d links change", len(links))
 	}
 	text, _ := world.Sentence(&trace.Event{Body: first}, nil)
-	return say.Textf("%s (both directions)", a.names.Relabel(text))
+	return fmt.Sprintf("%s (both directions)", a.names.Relabel(text))
 }

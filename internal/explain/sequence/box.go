@@ -3,11 +3,11 @@ package sequence
 // This file turns the notes of one cell into the lines of its box.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // box is the notes of a cell, and the phrases that are made from them.
@@ -93,7 +93,7 @@ func (b *box) addAppended(p Phrase, previous *details, isSummary bool) {
 		last := &b.phrases[len(b.phrases)-1]
 		last.Entries = append(last.Entries, p.Entries...)
 		last.Ordinals = append(last.Ordinals, p.Ordinals...)
-		last.Text = say.Textf("appends %s", last.Indexes())
+		last.Text = fmt.Sprintf("appends %s", last.Indexes())
 		if last.Log != nil {
 			last.Log = append(last.Log, p.Entries...)
 		}
@@ -107,7 +107,7 @@ func (b *box) addAppended(p Phrase, previous *details, isSummary bool) {
 		kept := slices.IndexFunc(old, func(e Entry) bool { return e.Deleted })
 		p.Log = slices.Concat(old[:kept], p.Entries)
 		if isSummary {
-			b.phrases[i].Text = say.Textf("replaces %s", rangeOf(old[kept:]))
+			b.phrases[i].Text = fmt.Sprintf("replaces %s", rangeOf(old[kept:]))
 		}
 	}
 	b.appended, b.phrases = append(b.appended, len(b.phrases)), append(b.phrases, p)
@@ -126,7 +126,7 @@ func (b *box) raise(s *step, state EntryState, isSummary bool) {
 			}
 		}
 		if isSummary && state == Saved && p.Entries[len(p.Entries)-1].Index <= s.upTo {
-			p.Text = say.Textf("saves %s", p.Indexes())
+			p.Text = fmt.Sprintf("saves %s", p.Indexes())
 		}
 	}
 }

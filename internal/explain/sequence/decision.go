@@ -4,13 +4,13 @@ package sequence
 // plain words for a summary. The decision_*.go files cover roles and membership.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -45,7 +45,7 @@ func (d *decision) share(count int) string {
 		ruleoff.Affects(d.bug, d.Note) {
 		return ""
 	}
-	return say.Textf("%d of %d", count, len(config.Voters))
+	return fmt.Sprintf("%d of %d", count, len(config.Voters))
 }
 
 // jointMajorities returns the counts of both majorities of a joint configuration. It returns "" for
@@ -54,7 +54,7 @@ func (d *decision) jointMajorities(t facts.Tally) string {
 	if !t.Joint() || !t.Enough() || !d.isCurrent || ruleoff.Affects(d.bug, d.Note) {
 		return ""
 	}
-	return say.Textf("majorities: %d of %d old and %d of %d new voters",
+	return fmt.Sprintf("majorities: %d of %d old and %d of %d new voters",
 		t.Old.Yes, t.Old.Of, t.New.Yes, t.New.Of)
 }
 
@@ -82,19 +82,19 @@ func (d *decision) describeLog() note {
 
 func (d *decision) describeAppend() note {
 	indexes := indexRange(d.From, d.To)
-	n := note{text: say.Textf("appends %s", indexes), persistent: true,
+	n := note{text: fmt.Sprintf("appends %s", indexes), persistent: true,
 		routine: d.isBackground(d.From, d.To)}
 	term := d.LogTerm
 	if d.Kind == raft.NoteCreated {
 		term = d.Term
 	}
 	if d.isPolled() {
-		n.text = say.Textf("log ends at %d", d.To)
+		n.text = fmt.Sprintf("log ends at %d", d.To)
 	} else if term != 0 {
 		n.entries = listEntries(d.From, d.To, Entry{Term: term})
 	}
 	if d.how == trace.Exact && len(d.Entries) == 1 && d.Entries[0].Kind == raft.EntryNoop {
-		n.text = say.Textf("appends no-op %s", indexes)
+		n.text = fmt.Sprintf("appends no-op %s", indexes)
 	} else if d.Kind == raft.NoteCreated && d.isCurrent {
 		n.reason = d.unreachableText()
 	}
@@ -113,12 +113,12 @@ func (d *decision) unreachableText() string {
 	if len(names) == 0 {
 		return ""
 	}
-	return say.Textf("cannot reach %s", strings.Join(names, ", "))
+	return fmt.Sprintf("cannot reach %s", strings.Join(names, ", "))
 }
 
 // describeTruncation describes deleted entries, with the log from the last entry that remains.
 func (d *decision) describeTruncation() note {
-	n := note{text: say.Textf("deletes %s", indexRange(d.From, d.To)), persistent: true,
+	n := note{text: fmt.Sprintf("deletes %s", indexRange(d.From, d.To)), persistent: true,
 		tone: Strong, emphasis: EntriesReplaced}
 	if !d.before.Known || d.isPolled() || d.server(d.before.ID).sampled {
 		return n
@@ -143,7 +143,7 @@ func (d *decision) describeCommit() note {
 		return n
 	}
 
-	n.summary = say.Textf("commits up to %d", d.Index)
+	n.summary = fmt.Sprintf("commits up to %d", d.Index)
 	if d.isCurrent {
 		n.entries = EntriesOf(d.before, d.before.Commit+1, d.Index)
 		n.authors = d.authorsOf(d.before, d.before.Commit+1, d.Index)
@@ -152,7 +152,7 @@ func (d *decision) describeCommit() note {
 		n.entries[i].State = Committed
 	}
 	if len(n.entries) > 0 {
-		n.summary = say.Textf("commits %s", rangeOf(n.entries))
+		n.summary = fmt.Sprintf("commits %s", rangeOf(n.entries))
 	}
 
 	if !n.routine {
@@ -165,7 +165,7 @@ func (d *decision) describeCommit() note {
 	isMajority := d.Why == raft.WhyQuorumSaved && count >= facts.Majority(len(config.Voters)) &&
 		(!d.isOurCore() || copies.New.Yes >= count)
 	if share := d.share(count); share != "" && isMajority {
-		n.reason = say.Textf("majority: %s", share)
+		n.reason = fmt.Sprintf("majority: %s", share)
 	} else if d.Why == raft.WhyQuorumSaved {
 		n.reason = d.jointMajorities(copies)
 	}
@@ -178,9 +178,9 @@ func (d *decision) describeMismatch() note {
 	switch {
 	case !d.isCurrent:
 	case d.Why == raft.WhyLogTooShort && !held:
-		return note{text: say.Textf("has no entry %d", d.Index), routine: true}
+		return note{text: fmt.Sprintf("has no entry %d", d.Index), routine: true}
 	case d.Why == raft.WhyLogConflict && held:
-		return note{text: say.Textf("its entry %d has term %d", d.Index, term), routine: true}
+		return note{text: fmt.Sprintf("its entry %d has term %d", d.Index, term), routine: true}
 	}
 	return note{}
 }
@@ -213,7 +213,7 @@ func (d *decision) describeProgress() note {
 			}
 		}
 	case d.Next != 0 && d.State != raft.Snapshot && d.cause != nil && isRejection(d.cause):
-		n.text, n.routine = say.Textf("nextIndex[%s] = %d", peer, d.Next), true
+		n.text, n.routine = fmt.Sprintf("nextIndex[%s] = %d", peer, d.Next), true
 	}
 	return n
 }
@@ -225,9 +225,9 @@ func (d *decision) resetReason() string {
 		return "progress is reset"
 	}
 	if reply, ok := d.cause.payload.Body.(*raft.AppendEntriesReply); ok && reply.Forgot {
-		return say.Textf("%s has lost data", d.name(d.Peer))
+		return fmt.Sprintf("%s has lost data", d.name(d.Peer))
 	}
-	return say.Textf("%s has restarted", d.name(d.Peer))
+	return fmt.Sprintf("%s has restarted", d.name(d.Peer))
 }
 
 func isRejection(m *message) bool {
@@ -241,27 +241,28 @@ func isRejection(m *message) bool {
 // change describes the new value of a variable, with the old one if that is known.
 func (d *decision) change(variable string, from, to raft.Index) string {
 	if !d.isCurrent {
-		return say.Textf("%s = %d", variable, to)
+		return fmt.Sprintf("%s = %d", variable, to)
 	}
-	return say.Textf("%s %d → %d", variable, from, to)
+	return fmt.Sprintf("%s %d → %d", variable, from, to)
 }
 
 func (d *decision) describeSnapshot() note {
 	switch d.Kind {
 	case raft.NoteSnapshotTaken:
-		return note{text: say.Textf("snapshot up to %d", d.Index), origin: spontaneous}
+		return note{text: fmt.Sprintf("snapshot up to %d", d.Index), origin: spontaneous}
 	case raft.NoteCompacted:
-		return note{text: say.Textf("compacts log up to %d", d.Index), summary: "compacts its log"}
+		return note{text: fmt.Sprintf("compacts log up to %d",
+			d.Index), summary: "compacts its log"}
 	case raft.NoteSnapshotOffered:
 		if d.how == trace.Exact {
-			n := note{text: say.Textf("%s needs the snapshot", d.name(d.Peer)), routine: true}
+			n := note{text: fmt.Sprintf("%s needs the snapshot", d.name(d.Peer)), routine: true}
 			if base := d.before.Log.Base.Index; d.isCurrent && base > 0 {
-				n.context = say.Textf("own log is compacted up to %d", base)
+				n.context = fmt.Sprintf("own log is compacted up to %d", base)
 			}
 			return n
 		}
 	case raft.NoteSnapshotInstalled:
-		return note{text: say.Textf("installs snapshot up to %d", d.Index), persistent: true,
+		return note{text: fmt.Sprintf("installs snapshot up to %d", d.Index), persistent: true,
 			tone: Strong, emphasis: SnapshotInstalled}
 	}
 	return note{}
@@ -269,7 +270,7 @@ func (d *decision) describeSnapshot() note {
 
 // describeConfirmedRead describes why a server may serve a read.
 func (d *decision) describeConfirmedRead() note {
-	n := note{text: say.Textf("may read at index %d", d.Index)}
+	n := note{text: fmt.Sprintf("may read at index %d", d.Index)}
 	if d.Why == raft.WhyLease {
 		n.reason = "holds the lease"
 		return n
@@ -283,7 +284,7 @@ func (d *decision) describeConfirmedRead() note {
 	}
 	n.reason = d.jointMajorities(facts.Among(facts.ConfigFor(d.state, d.before), supporters))
 	if share := d.share(int(d.Count)); share != "" {
-		n.reason = say.Textf("confirmed by %s", share)
+		n.reason = fmt.Sprintf("confirmed by %s", share)
 	}
 	if n.reason != "" {
 		n.quorum = replies
@@ -295,12 +296,12 @@ func (d *decision) describeConfirmedRead() note {
 func (d *decision) describeService() note {
 	switch d.Kind {
 	case raft.NoteReadBegun:
-		return note{text: say.Textf("readIndex %d, round %d", d.Index, d.Round), round: d.Round,
-			summary: say.Textf("readIndex %d", d.Index)}
+		return note{text: fmt.Sprintf("readIndex %d, round %d", d.Index, d.Round), round: d.Round,
+			summary: fmt.Sprintf("readIndex %d", d.Index)}
 	case raft.NoteReadConfirmed:
 		return d.describeConfirmedRead()
 	case raft.NoteTransferBegun:
-		return note{text: say.Textf("starts transfer to %s", d.name(d.Peer))}
+		return note{text: fmt.Sprintf("starts transfer to %s", d.name(d.Peer))}
 	case raft.NoteTransferEnded:
 		return note{text: "transfer ends"}
 	case raft.NoteConfigured:
@@ -308,7 +309,7 @@ func (d *decision) describeService() note {
 	case raft.NoteQuiesced:
 		return note{text: "quiescent"}
 	case raft.NoteForgot:
-		return note{text: say.Textf("has lost acknowledged entry %d", d.Index)}
+		return note{text: fmt.Sprintf("has lost acknowledged entry %d", d.Index)}
 	}
 	return note{}
 }

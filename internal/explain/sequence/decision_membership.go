@@ -3,11 +3,11 @@ package sequence
 // This file builds the texts of the notes about membership changes.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 func (d *decision) describeConfiguration() note {
@@ -16,12 +16,13 @@ func (d *decision) describeConfiguration() note {
 	if err != nil || config.Pack() == old.Pack() {
 		return note{}
 	}
-	n := note{text: say.Textf("voters %s", d.list(config.Voters))}
+	n := note{text: fmt.Sprintf("voters %s", d.list(config.Voters))}
 	if config.Joint() {
-		n.text = say.Textf("joint voters %s and %s", d.list(config.Outgoing), d.list(config.Voters))
+		n.text = fmt.Sprintf("joint voters %s and %s",
+			d.list(config.Outgoing), d.list(config.Voters))
 	}
 	if len(config.Learners) > 0 {
-		n.text = say.Textf("%s, learners %s", n.text, d.list(config.Learners))
+		n.text = fmt.Sprintf("%s, learners %s", n.text, d.list(config.Learners))
 	}
 	// A summary names the change once, at the leader. The followers' boxes show its entry.
 	n.minor = d.before.Role != raft.Leader && !d.isPolled()
@@ -44,18 +45,18 @@ func (d *decision) configurationChange(old, next *raft.Configuration) string {
 		votes, learns := slices.Contains(next.Voters, id), slices.Contains(next.Learners, id)
 		switch {
 		case votes && !slices.Contains(old.Voters, id):
-			changes = append(changes, say.Textf("makes %s a voter", d.name(id)))
+			changes = append(changes, fmt.Sprintf("makes %s a voter", d.name(id)))
 		case learns && !slices.Contains(old.Learners, id):
-			changes = append(changes, say.Textf("makes %s a learner", d.name(id)))
+			changes = append(changes, fmt.Sprintf("makes %s a learner", d.name(id)))
 		case !votes && !learns:
-			changes = append(changes, say.Textf("removes %s", d.name(id)))
+			changes = append(changes, fmt.Sprintf("removes %s", d.name(id)))
 		}
 	}
 	switch {
 	case len(changes) != 1:
 		return ""
 	case next.Joint():
-		return say.Textf("%s, by joint consensus", changes[0])
+		return fmt.Sprintf("%s, by joint consensus", changes[0])
 	}
 	return changes[0]
 }

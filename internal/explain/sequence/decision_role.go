@@ -3,9 +3,10 @@ package sequence
 // This file builds the texts of the notes about terms, votes and roles.
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -19,7 +20,7 @@ func (d *decision) describeRole() note {
 		return d.describeVote()
 	case raft.NoteVoteRefused:
 		if reason := d.refusalReason(); reason != "" {
-			return note{text: say.Textf("no: %s", reason), tone: Quiet, routine: true}
+			return note{text: fmt.Sprintf("no: %s", reason), tone: Quiet, routine: true}
 		}
 	case raft.NoteBecameFollower:
 		return d.describeFollower()
@@ -36,18 +37,18 @@ func (d *decision) describeRole() note {
 		n.routine = d.before.Role == raft.PreCandidate
 		return n
 	case raft.NoteBecameCandidate:
-		n := d.campaign(say.Textf("candidate, term %d", d.Term))
+		n := d.campaign(fmt.Sprintf("candidate, term %d", d.Term))
 		n.persistent, n.impliesTerm = true, true
 		return n
 	case raft.NoteBecameLeader:
 		n := note{text: "leader", tone: Strong, emphasis: NewLeader, quorum: d.quorum()}
 		if d.Term != 0 {
-			n.text, n.impliesTerm = say.Textf("leader of term %d", d.Term), true
+			n.text, n.impliesTerm = fmt.Sprintf("leader of term %d", d.Term), true
 		}
 		// A server with a bug may count replies that are no votes.
 		isMiscounted := d.server(d.before.ID).campaign != nil && len(n.quorum)+1 < int(d.Count)
 		if share := d.share(int(d.Count)); share != "" && !isMiscounted {
-			n.reason = say.Textf("%s votes", share)
+			n.reason = fmt.Sprintf("%s votes", share)
 		} else if !isMiscounted {
 			n.reason = d.jointMajorities(facts.Votes(facts.ConfigFor(d.state, d.before), d.before))
 		}
@@ -61,19 +62,19 @@ func (d *decision) describeRole() note {
 }
 
 func (d *decision) newTerm() note {
-	return note{text: say.Textf("currentTerm %d", d.Term),
-		summary: say.Textf("enters term %d", d.Term)}
+	return note{text: fmt.Sprintf("currentTerm %d", d.Term),
+		summary: fmt.Sprintf("enters term %d", d.Term)}
 }
 
 func (d *decision) describeVote() note {
 	switch {
 	case d.Pre:
-		return note{text: say.Textf("would vote for %s", d.name(d.Peer)), routine: true}
+		return note{text: fmt.Sprintf("would vote for %s", d.name(d.Peer)), routine: true}
 	case d.Peer == 0:
 		return note{text: "votedFor null", persistent: true}
 	}
-	return note{text: say.Textf("votedFor %s", d.name(d.Peer)), persistent: true,
-		summary: say.Textf("votes for %s", d.name(d.Peer)), impliesTerm: d.cause != nil,
+	return note{text: fmt.Sprintf("votedFor %s", d.name(d.Peer)), persistent: true,
+		summary: fmt.Sprintf("votes for %s", d.name(d.Peer)), impliesTerm: d.cause != nil,
 		routine: d.before.Vote == d.Peer && d.before.Term == d.Term}
 }
 
@@ -83,18 +84,18 @@ func (d *decision) refusalReason() string {
 	knowsLeader := d.Why == raft.WhyLeaderAlive || d.Why == raft.WhyLeaderKnown
 	switch {
 	case d.Why == raft.WhyLogBehindTerm || d.Why == raft.WhyLogBehindIndex:
-		return say.Textf("log of %s is behind", d.name(d.Peer))
+		return fmt.Sprintf("log of %s is behind", d.name(d.Peer))
 	case !d.isCurrent:
 	case d.Why == raft.WhyAlreadyVoted && voter.Vote == voter.ID:
 		return "voted for itself"
 	case d.Why == raft.WhyAlreadyVoted && voter.Vote != 0:
-		return say.Textf("voted for %s", d.name(voter.Vote))
+		return fmt.Sprintf("voted for %s", d.name(voter.Vote))
 	case d.Why == raft.WhyStaleTerm:
-		return say.Textf("already in term %d", voter.Term)
+		return fmt.Sprintf("already in term %d", voter.Term)
 	case knowsLeader && voter.Role == raft.Leader:
 		return "is the leader"
 	case knowsLeader && voter.Leader != 0:
-		return say.Textf("follows %s", d.name(voter.Leader))
+		return fmt.Sprintf("follows %s", d.name(voter.Leader))
 	}
 	return reasonText(d.Why)
 }
@@ -104,7 +105,7 @@ func (d *decision) describeFollower() note {
 	case d.before.Role != raft.Follower:
 		n := note{text: "follower", tone: Strong}
 		if d.Term != 0 {
-			n.summary, n.impliesTerm = say.Textf("follower, term %d", d.Term), true
+			n.summary, n.impliesTerm = fmt.Sprintf("follower, term %d", d.Term), true
 		}
 		if d.before.Role == raft.Leader && d.isCurrent {
 			n.prelude = "steps down"
@@ -113,7 +114,7 @@ func (d *decision) describeFollower() note {
 	case d.before.Term != d.Term:
 		return d.newTerm()
 	case d.isPolled() && d.Peer != 0:
-		return note{text: say.Textf("follows %s", d.name(d.Peer))}
+		return note{text: fmt.Sprintf("follows %s", d.name(d.Peer))}
 	case d.isPolled():
 		return note{text: "knows no leader"}
 	}
@@ -136,7 +137,7 @@ func (d *decision) campaign(role string) note {
 		votes := facts.Votes(facts.ConfigFor(d.state, d.before), d.before)
 		n.prelude = d.jointMajorities(votes)
 		if share := d.share(votes.New.Yes); share != "" {
-			n.prelude = say.Textf("%s pre-votes", share)
+			n.prelude = fmt.Sprintf("%s pre-votes", share)
 		}
 		n.quorum = d.quorum()
 	}

@@ -4,11 +4,11 @@ package sequence
 
 import (
 	"cmp"
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/world"
 )
 
@@ -34,9 +34,9 @@ func (s Status) String() string {
 	case s.Term == 0: // there has been no election, or a polled server has not reported its term
 		return s.RoleName()
 	case s.Health == Paused:
-		return say.Textf("Paused, term %d", s.Term)
+		return fmt.Sprintf("Paused, term %d", s.Term)
 	}
-	return say.Textf("%s, term %d", s.RoleName(), s.Term)
+	return fmt.Sprintf("%s, term %d", s.RoleName(), s.Term)
 }
 
 // RoleName returns the server's role if it is up, and otherwise its health.
@@ -67,9 +67,10 @@ func (f Fold) Phrases() (phrases []string) {
 		// (see addRefusal). Subtract them, because refusals get their own phrase.
 		f.Repeated -= 2 * r.Count
 		if r.Count == 1 {
-			phrases = append(phrases, say.Textf("request refused once more (%s)", r.Reason))
+			phrases = append(phrases, fmt.Sprintf("request refused once more (%s)", r.Reason))
 		} else {
-			phrases = append(phrases, say.Textf("request refused %d times (%s)", r.Count, r.Reason))
+			phrases = append(phrases, fmt.Sprintf("request refused %d times (%s)",
+				r.Count, r.Reason))
 		}
 	}
 
@@ -95,16 +96,17 @@ func (f Fold) Phrases() (phrases []string) {
 
 	const maxKinds = 2 // a longer list would draw more attention than the arrows
 	if len(phrases)-len(f.Refusals) > maxKinds {
-		phrases = append(phrases[:len(f.Refusals)], say.Textf("%d routine messages", f.Messages()))
+		phrases = append(phrases[:len(f.Refusals)], fmt.Sprintf("%d routine messages",
+			f.Messages()))
 	}
 
 	if f.Lost > 0 && len(phrases) > 1 {
-		phrases = append(phrases, say.Textf("%d lost in all", f.Lost))
+		phrases = append(phrases, fmt.Sprintf("%d lost in all", f.Lost))
 	} else if f.Lost > 0 {
-		phrases = append(phrases, say.Textf("%d of them lost", f.Lost))
+		phrases = append(phrases, fmt.Sprintf("%d of them lost", f.Lost))
 	}
 	if f.Since > 0 {
-		phrases[0] = say.Textf("since %s: %s", Moment(f.Since), phrases[0])
+		phrases[0] = fmt.Sprintf("since %s: %s", Moment(f.Since), phrases[0])
 	}
 	return phrases
 }
@@ -114,7 +116,7 @@ func counted(n int, one, many string) string {
 	if n == 1 {
 		return one
 	}
-	return say.Textf("%d %s", n, many)
+	return fmt.Sprintf("%d %s", n, many)
 }
 
 // Describe returns the content of a row for a screen reader. Each phrase can be translated by
@@ -123,7 +125,7 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 	r := &d.Rows[row]
 	if r.Kind == GapRow {
 		if r.Wait > 0 {
-			phrases = append(phrases, say.Textf("%s later", Duration(r.Wait)))
+			phrases = append(phrases, fmt.Sprintf("%s later", Duration(r.Wait)))
 		}
 		return append(phrases, r.Fold.Phrases()...)
 	}
@@ -143,7 +145,7 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 	}
 
 	for _, n := range r.Notes {
-		phrases = append(phrases, say.Textf("at %s", d.Lifeline(n.Lifeline).Name))
+		phrases = append(phrases, fmt.Sprintf("at %s", d.Lifeline(n.Lifeline).Name))
 		for _, p := range n.Phrases {
 			phrases = append(phrases, p.Text)
 			if p.Inferred {
@@ -155,7 +157,7 @@ func (d *Diagram) Describe(row int) (phrases []string) {
 }
 
 func (d *Diagram) route(a *Arrow) string {
-	return say.Textf("from %s to %s", d.Lifeline(a.From).Name, d.Lifeline(a.To).Name)
+	return fmt.Sprintf("from %s to %s", d.Lifeline(a.From).Name, d.Lifeline(a.To).Name)
 }
 
 func (d *Diagram) describeArrow(a *Arrow) []string {
@@ -190,5 +192,5 @@ func (a *Arrow) Departure() string {
 	case a.SentAt == UnknownTime:
 		return "sending not seen"
 	}
-	return say.Textf("sent at %s", Moment(a.SentAt))
+	return fmt.Sprintf("sent at %s", Moment(a.SentAt))
 }

@@ -3,9 +3,10 @@ package sequence
 // This file describes the log entries that a diagram draws as chips: small numbered rectangles.
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -82,7 +83,7 @@ func rangeOf(entries []Entry) string {
 // indexRange returns "4" or "2–4".
 func indexRange(from, to raft.Index) string {
 	if from >= to {
-		return say.Textf("%d", to)
+		return fmt.Sprintf("%d", to)
 	}
-	return say.Textf("%d–%d", from, to)
+	return fmt.Sprintf("%d–%d", from, to)
 }

@@ -5,10 +5,10 @@ package sequence
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -113,7 +113,7 @@ func (x *excerpt) record(cues []Cue) (err error) {
 		case CueFold:
 			end := slices.IndexFunc(cues[i:], func(c Cue) bool { return c.Kind == CueEndFold })
 			if end < 0 {
-				return say.Errorf("the fold %q has no end", cue.Text)
+				return fmt.Errorf("the fold %q has no end", cue.Text)
 			}
 			placed.added = []step{{kind: stepEpisode, ordinal: max(cue.Ordinal, 1) - 1, at: cue.At,
 				details: &details{note: note{text: cue.Text}, endsAt: cues[i+end].At}}}
@@ -177,7 +177,7 @@ func (x *excerpt) addSections(a *arranger) error {
 	}
 
 	if len(a.d.Rows) == 0 {
-		return say.Errorf("the diagram has no rows; start it earlier")
+		return fmt.Errorf("the diagram has no rows; start it earlier")
 	}
 	if last := &a.d.Sections[len(a.d.Sections)-1]; last.First <= last.Last {
 		last.Last = len(a.d.Rows) - 1
@@ -195,7 +195,7 @@ func (x *excerpt) addMeasurements(a *arranger) error {
 			return c.Kind == CueEndMeasure && c.Text == start.Text
 		})
 		if k < 0 {
-			return say.Errorf("the measurement %q has no end", start.Text)
+			return fmt.Errorf("the measurement %q has no end", start.Text)
 		}
 		end := x.cues[i+k]
 
@@ -205,7 +205,7 @@ func (x *excerpt) addMeasurements(a *arranger) error {
 		}
 		last := x.rowAt(a, end.At, x.steps[start.position:end.position], slices.Max)
 		if first < 0 || last < first {
-			return say.Errorf("the measurement %q must start and end at drawn events, but it runs "+
+			return fmt.Errorf("the measurement %q must start and end at drawn events, but it runs "+
 				"from %s to %s; move it, or add a note there", start.Text, Moment(start.At),
 				Moment(end.At))
 		}

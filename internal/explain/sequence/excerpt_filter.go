@@ -4,11 +4,11 @@ package sequence
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -52,7 +52,7 @@ func (f filter) after(c *Cue) (filter, error) {
 	for _, name := range names {
 		name, _, _ = strings.Cut(name, ":")
 		if known != "" && !slices.Contains(strings.Fields(known), name) {
-			return f, say.Errorf("unknown name %q; use one of these: %s", name, known)
+			return f, fmt.Errorf("unknown name %q; use one of these: %s", name, known)
 		}
 	}
 	return f, nil

@@ -3,13 +3,13 @@ package sequence
 // This file builds the texts of the labels and notes that only excerpts have.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -24,7 +24,7 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 	var parts []string
 	add := func(field string, value uint64) {
 		if slices.Contains(fields, field) {
-			parts = append(parts, say.Textf("%s %d", field, value))
+			parts = append(parts, fmt.Sprintf("%s %d", field, value))
 		}
 	}
 
@@ -58,7 +58,7 @@ func (x *excerpt) labelWith(m *message, fields []string) Label {
 	}
 
 	if slices.Contains(fields, "delay") && m.kind == Request && m.tail != never && m.head != never {
-		parts = append(parts, say.Textf("sent %s ago", Duration(x.run[m.head].At-m.sentAt)))
+		parts = append(parts, fmt.Sprintf("sent %s ago", Duration(x.run[m.head].At-m.sentAt)))
 	}
 	l.Detail = strings.Join(parts, ", ")
 	return l
@@ -76,7 +76,7 @@ func (x *excerpt) isStale(m *message) bool {
 func (x *excerpt) notesOf(c *Cue) (steps []step, err error) {
 	n := facts.Node(x.state, c.Server)
 	if n == nil || (c.Kind == CueState && !n.Alive) {
-		return nil, say.Errorf("cannot add a note at %s, which is not running", c.Server.String())
+		return nil, fmt.Errorf("cannot add a note at %s, which is not running", c.Server.String())
 	}
 	texts := c.Names
 	if c.Kind == CueNote {
@@ -103,7 +103,7 @@ func (x *excerpt) variable(n *trace.NodeState, name string) (string, error) {
 	if name == "votedFor" && n.Vote == 0 {
 		return "votedFor null", nil
 	} else if name == "votedFor" {
-		return say.Textf("votedFor %s", x.name(n.Vote)), nil
+		return fmt.Sprintf("votedFor %s", x.name(n.Vote)), nil
 	}
 	values := map[string]uint64{"currentTerm": uint64(n.Term), "commitIndex": uint64(n.Commit),
 		"lastApplied": uint64(n.Applied), "lastLogIndex": uint64(n.Log.Last().Index),
@@ -114,7 +114,7 @@ func (x *excerpt) variable(n *trace.NodeState, name string) (string, error) {
 	}
 	value, ok := values[name]
 	if !ok {
-		return "", say.Errorf("%s has no variable %s at %s", x.name(n.ID), name, Moment(x.state.At))
+		return "", fmt.Errorf("%s has no variable %s at %s", x.name(n.ID), name, Moment(x.state.At))
 	}
-	return say.Textf("%s = %d", name, value), nil
+	return fmt.Sprintf("%s = %d", name, value), nil
 }

@@ -3,6 +3,7 @@ package sequence
 // This file builds the texts of the labels of arrows, with the field names of Figures 2 and 13.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -10,7 +11,6 @@ import (
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -39,10 +39,10 @@ func (a *arranger) labelOf(m *message) Label {
 func (a *arranger) explainAppend(text string, m *message, b *raft.AppendEntries) string {
 	lacksFields := a.Summary || b.Heartbeat()
 	if lacksFields && (a.failsCheck(m) || m.rejection() != nil) {
-		text = say.Textf("%s, prevLogIndex %d, prevLogTerm %d", text, b.PrevIndex, b.PrevTerm)
+		text = fmt.Sprintf("%s, prevLogIndex %d, prevLogTerm %d", text, b.PrevIndex, b.PrevTerm)
 	}
 	if m.authors != "" {
-		text = say.Textf("%s (%s)", text, m.authors)
+		text = fmt.Sprintf("%s (%s)", text, m.authors)
 	}
 	return text
 }
@@ -64,10 +64,10 @@ func (a *arranger) summaryDetail(m *message, full Label) string {
 	}
 	switch b := m.payload.Body.(type) {
 	case *raft.RequestVote:
-		return say.Textf("term %d", b.ForTerm)
+		return fmt.Sprintf("term %d", b.ForTerm)
 	case *raft.AppendEntries:
 		if b.Heartbeat() {
-			return say.Textf("term %d", m.payload.Term)
+			return fmt.Sprintf("term %d", m.payload.Term)
 		}
 		return indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
 	case *raft.AppendEntriesReply:
@@ -80,9 +80,9 @@ func (a *arranger) summaryDetail(m *message, full Label) string {
 		if a.isExcerpt || a.isLab() {
 			return "rejected"
 		}
-		return say.Textf("rejected, try after entry %d", b.Hint)
+		return fmt.Sprintf("rejected, try after entry %d", b.Hint)
 	case *raft.InstallSnapshot:
-		return withChunk(say.Textf("up to %d", b.Snapshot.Index), b)
+		return withChunk(fmt.Sprintf("up to %d", b.Snapshot.Index), b)
 	}
 	return full.Detail
 }
@@ -100,11 +100,11 @@ func (a *arranger) failsCheck(m *message) bool {
 func withChunk(text string, b *raft.InstallSnapshot) string {
 	switch {
 	case !b.Done && b.Offset == 0:
-		return say.Textf("%s, first chunk", text)
+		return fmt.Sprintf("%s, first chunk", text)
 	case !b.Done:
-		return say.Textf("%s, offset %d", text, b.Offset)
+		return fmt.Sprintf("%s, offset %d", text, b.Offset)
 	case b.Offset > 0:
-		return say.Textf("%s, last chunk", text)
+		return fmt.Sprintf("%s, last chunk", text)
 	}
 	return text
 }
@@ -116,7 +116,7 @@ func (r *Recorder) label(m *message, until uint64) Label {
 		return *m.label
 	case m.kind == Call && q.isRetry:
 		l := callLabel(q, r.names)
-		l.Detail = strings.TrimSpace(say.Textf("%s (retry)", l.Detail))
+		l.Detail = strings.TrimSpace(fmt.Sprintf("%s (retry)", l.Detail))
 		return l
 	case m.kind == Call:
 		return callLabel(q, r.names)
@@ -140,15 +140,15 @@ func (r *Recorder) requestLabel(m *message) Label {
 		if b.Pre {
 			name = "PreVote"
 		}
-		return Label{Name: name, Detail: say.Textf("term %d, lastLogIndex %d, lastLogTerm %d",
+		return Label{Name: name, Detail: fmt.Sprintf("term %d, lastLogIndex %d, lastLogTerm %d",
 			b.ForTerm, b.LastIndex, b.LastTerm)}
 	case *raft.AppendEntries:
 		return appendLabel(term, b, m.confirmsRead)
 	case *raft.InstallSnapshot:
-		text := say.Textf("term %d, lastIncludedIndex %d", term, b.Snapshot.Index)
+		text := fmt.Sprintf("term %d, lastIncludedIndex %d", term, b.Snapshot.Index)
 		return Label{Name: "InstallSnapshot", Detail: withChunk(text, b)}
 	case *raft.TimeoutNow:
-		return Label{Name: "TimeoutNow", Detail: say.Textf("term %d", term)}
+		return Label{Name: "TimeoutNow", Detail: fmt.Sprintf("term %d", term)}
 	case *raft.ReadIndex:
 		return Label{Name: "ReadIndex"}
 	case *raft.Foreign:
@@ -158,14 +158,14 @@ func (r *Recorder) requestLabel(m *message) Label {
 }
 
 func appendLabel(term raft.Term, b *raft.AppendEntries, confirmsRead bool) Label {
-	l := Label{Name: "Heartbeat", Detail: say.Textf("term %d, leaderCommit %d", term, b.Commit)}
+	l := Label{Name: "Heartbeat", Detail: fmt.Sprintf("term %d, leaderCommit %d", term, b.Commit)}
 	if !b.Heartbeat() {
 		l.Name = "AppendEntries"
-		l.Detail = say.Textf("term %d, %s, prevLogIndex %d, prevLogTerm %d", term, entriesText(b),
+		l.Detail = fmt.Sprintf("term %d, %s, prevLogIndex %d, prevLogTerm %d", term, entriesText(b),
 			b.PrevIndex, b.PrevTerm)
 	}
 	if confirmsRead {
-		l.Detail = say.Textf("%s, round %d", l.Detail, b.Round)
+		l.Detail = fmt.Sprintf("%s, round %d", l.Detail, b.Round)
 	}
 	return l
 }
@@ -174,9 +174,9 @@ func appendLabel(term raft.Term, b *raft.AppendEntries, confirmsRead bool) Label
 func entriesText(b *raft.AppendEntries) string {
 	indexes := indexRange(b.Entries[0].Index, b.Entries[len(b.Entries)-1].Index)
 	if len(b.Entries) == 1 {
-		return say.Textf("entry %s", indexes)
+		return fmt.Sprintf("entry %s", indexes)
 	}
-	return say.Textf("entries %s", indexes)
+	return fmt.Sprintf("entries %s", indexes)
 }
 
 func (r *Recorder) replyLabel(m *message) Label {
@@ -188,14 +188,14 @@ func (r *Recorder) replyLabel(m *message) Label {
 	case *raft.InstallSnapshotReply:
 		switch {
 		case !r.isOurCore(): // in Figure 13, the reply has only a term
-			return detail(say.Textf("reply, term %d", m.payload.Term))
+			return detail(fmt.Sprintf("reply, term %d", m.payload.Term))
 		case b.Installed:
-			return detail(say.Textf("has snapshot up to %d", b.Snapshot.Index))
+			return detail(fmt.Sprintf("has snapshot up to %d", b.Snapshot.Index))
 		}
-		return detail(say.Textf("next offset %d", b.Next))
+		return detail(fmt.Sprintf("next offset %d", b.Next))
 	case *raft.ReadIndexReply:
 		if b.Granted {
-			return detail(say.Textf("readIndex %d", b.Index))
+			return detail(fmt.Sprintf("readIndex %d", b.Index))
 		}
 		return withReason("refused", b.Why)
 	}
@@ -211,7 +211,7 @@ func voteLabel(term raft.Term, b *raft.RequestVoteReply) Label {
 	case b.Granted:
 		return detail(granted)
 	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm:
-		return detail(say.Textf("%s, term %d", refused, term))
+		return detail(fmt.Sprintf("%s, term %d", refused, term))
 	}
 	return withReason(refused, b.Why)
 }
@@ -219,17 +219,17 @@ func voteLabel(term raft.Term, b *raft.RequestVoteReply) Label {
 func (r *Recorder) appendReplyLabel(m *message, b *raft.AppendEntriesReply) Label {
 	switch {
 	case b.Success && m.confirmsRead:
-		return detail(say.Textf("success, round %d", b.Round))
+		return detail(fmt.Sprintf("success, round %d", b.Round))
 	case b.Success && b.Match > 0 && !r.isLab():
-		return detail(say.Textf("success up to %d", b.Match))
+		return detail(fmt.Sprintf("success up to %d", b.Match))
 	case b.Success:
 		return detail("success")
 	case b.Why == raft.WhyNone && m.hasTermOfRequest():
 		return detail("rejected")
 	case b.Why == raft.WhyNone || b.Why == raft.WhyStaleTerm || r.isLab():
-		return detail(say.Textf("rejected, term %d", m.payload.Term))
+		return detail(fmt.Sprintf("rejected, term %d", m.payload.Term))
 	case b.Why == raft.WhyLogTooShort || b.Why == raft.WhyLogConflict:
-		return detail(say.Textf("rejected prevLogIndex %d, hint %d", b.Rejected, b.Hint))
+		return detail(fmt.Sprintf("rejected prevLogIndex %d, hint %d", b.Rejected, b.Hint))
 	}
 	return withReason("rejected", b.Why)
 }
@@ -248,7 +248,7 @@ func withReason(outcome string, why raft.Reason) Label {
 	if why == raft.WhyNone {
 		return detail(outcome)
 	}
-	return detail(say.Textf("%s: %s", outcome, reasonText(why)))
+	return detail(fmt.Sprintf("%s: %s", outcome, reasonText(why)))
 }
 
 func reasonText(why raft.Reason) string {
@@ -285,7 +285,7 @@ func callLabel(q *request, names servernames.Names) Label {
 	case "transfer":
 		name, arguments = "transfer leadership", ""
 		if q.key != raft.NodeID(0).String() {
-			arguments = say.Textf("to %s", names.Relabel(printable(q.key)))
+			arguments = fmt.Sprintf("to %s", names.Relabel(printable(q.key)))
 		}
 	case "change":
 		name, arguments = "change members", changeText(names.Relabel(printable(q.value)))
@@ -298,11 +298,11 @@ func changeText(change string) string {
 	switch {
 	case change == "" || strings.ContainsAny(change, " ,"):
 	case change[0] == '+':
-		return say.Textf("(add voter %s)", change[1:])
+		return fmt.Sprintf("(add voter %s)", change[1:])
 	case change[0] == '~':
-		return say.Textf("(%s as learner)", change[1:])
+		return fmt.Sprintf("(%s as learner)", change[1:])
 	case change[0] == '-':
-		return say.Textf("(remove %s)", change[1:])
+		return fmt.Sprintf("(remove %s)", change[1:])
 	}
 	return change
 }
@@ -312,7 +312,7 @@ func (r *Recorder) outcomeLabel(q *request, outcome raft.Outcome, why raft.Reaso
 	index raft.Index) Label {
 	switch {
 	case outcome == raft.OutcomeOK && index > 0 && !q.isRead() && !r.isLab():
-		return detail(say.Textf("ok, entry %d", index))
+		return detail(fmt.Sprintf("ok, entry %d", index))
 	case outcome == raft.OutcomeOK:
 		return detail("ok")
 	case outcome == raft.OutcomeRefused:
@@ -329,7 +329,7 @@ func (r *Recorder) resultLabel(q *request) Label {
 	case b.Value == "":
 		return detail("no value")
 	default:
-		return detail(say.Textf("value %s", quote(b.Value)))
+		return detail(fmt.Sprintf("value %s", quote(b.Value)))
 	}
 }
 

@@ -3,12 +3,12 @@ package sequence
 // This file records the notes on lifelines, and decides which of them are folded.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -168,7 +168,7 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 		content.entries = newlySaved(n, content.upTo)
 	}
 	if len(content.entries) > 0 {
-		content.summary = say.Textf("saves %s", rangeOf(content.entries))
+		content.summary = fmt.Sprintf("saves %s", rangeOf(content.entries))
 	}
 
 	// The server may have changed more while the disk was busy.
@@ -178,7 +178,7 @@ func (r *Recorder) saved(ev *trace.Event, b *trace.Saved) {
 		b.Last.Index != last.Index && b.Last.Index == n.SavedLast.Index:
 		content.text = "fsync of an earlier write"
 	case b.Last.Index != last.Index || b.Last.Term != last.Term:
-		content.text = say.Textf("fsync up to entry %d", b.Last.Index)
+		content.text = fmt.Sprintf("fsync up to entry %d", b.Last.Index)
 	}
 
 	if b.Term == n.Term && b.Vote == n.Vote && b.Last.Index >= min(s.unsyncedIndex, last.Index) {
@@ -235,8 +235,9 @@ func (r *Recorder) restoredTexts(b *trace.Started) (text, context string) {
 		vote = r.name(b.Vote)
 	}
 	last := log.Last().Index
-	text = say.Textf("restarts with currentTerm %d, votedFor %s, last entry %d", b.Term, vote, last)
-	return text, say.Textf("log ends at %d", last)
+	text = fmt.Sprintf("restarts with currentTerm %d, votedFor %s, last entry %d",
+		b.Term, vote, last)
+	return text, fmt.Sprintf("log ends at %d", last)
 }
 
 func crashText(b *trace.Crashed) string {

@@ -8,11 +8,11 @@ package sequence
 // a request over a connection that is not observed.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -164,7 +164,7 @@ func (r *Recorder) requested(ev *trace.Event, b *trace.Requested) {
 		return
 	}
 
-	text := say.Textf("receives %s", callLabel(q, r.names).String())
+	text := fmt.Sprintf("receives %s", callLabel(q, r.names).String())
 	r.addNote(ev, ev.ID.Node, note{text: text, origin: spontaneous, routine: q.folded})
 }
 

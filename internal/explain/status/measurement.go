@@ -1,10 +1,10 @@
 package status
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // measurement returns the value of a placeholder for the evidence of a condition, or "" for any
@@ -27,7 +27,7 @@ func (s *Statement) measurement(name string) string {
 func RoundSpan(t raft.Time) string {
 	const minute = 60 * raft.Second
 	if t >= 2*minute {
-		return say.Textf("%d min", int64(t/minute))
+		return fmt.Sprintf("%d min", int64(t/minute))
 	}
 	return strings.Replace(Span(t), ".0 s", " s", 1)
 }
@@ -36,9 +36,9 @@ func RoundSpan(t raft.Time) string {
 func Bytes(n uint64) string {
 	switch {
 	case n < 1000:
-		return say.Textf("%d B", n)
+		return fmt.Sprintf("%d B", n)
 	case n < 1000*1000:
-		return say.Textf("%d.%d KB", n/1000, n%1000/100)
+		return fmt.Sprintf("%d.%d KB", n/1000, n%1000/100)
 	}
-	return say.Textf("%d.%d MB", n/1000/1000, n/1000%1000/100)
+	return fmt.Sprintf("%d.%d MB", n/1000/1000, n/1000%1000/100)
 }

@@ -1,11 +1,11 @@
 package status
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // is reports whether a request of the visitor has an outcome.
@@ -205,7 +205,7 @@ var (
 			case c.r.Client == 0: // the clients of real servers have no numbers
 				s.Text = "A client asks"
 			default:
-				s.Text = say.Textf("Client %d asks", c.r.Client)
+				s.Text = fmt.Sprintf("Client %d asks", c.r.Client)
 			}
 			return s
 		}}

@@ -1,11 +1,11 @@
 package status
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // hopeful reports whether there is no working leader, although some server could be elected.
@@ -17,8 +17,8 @@ func (c on) hopeful() bool {
 
 func loss(c on) Statement {
 	ppm := int64(c.a.Settings.Loss)
-	text := strings.TrimRight(say.Textf("%d.%s", ppm/10_000,
-		say.Textf("%d", 10_000+ppm%10_000)[1:]), "0")
+	text := strings.TrimRight(fmt.Sprintf("%d.%s", ppm/10_000,
+		fmt.Sprintf("%d", 10_000+ppm%10_000)[1:]), "0")
 	return Statement{Text: strings.TrimSuffix(text, ".")}
 }
 
@@ -149,7 +149,7 @@ func tolerance(c on) Statement {
 	t := c.a.Tolerance()
 	s := Statement{Number: int64(t.More), Count: t.Connected, CountsSavers: t.SomeCannotSave,
 		Servers: assessment.ListOf(t.Critical),
-		Text:    say.Textf("%d more failures", t.More)}
+		Text:    fmt.Sprintf("%d more failures", t.More)}
 	if t.Least {
 		s.Text = "at least one more failure"
 	} else if t.More == 1 {

@@ -31,6 +31,7 @@ package status
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 
@@ -38,7 +39,6 @@ import (
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Wording holds the texts of a statement. Those that its kind lacks are empty.
@@ -117,18 +117,18 @@ func (s *Statement) argument(name string) string {
 		}
 		return strings.Join(names, " ")
 	case "term":
-		return say.Textf("%d", s.Term)
+		return fmt.Sprintf("%d", s.Term)
 	case "otherTerm":
-		return say.Textf("%d", s.OtherTerm)
+		return fmt.Sprintf("%d", s.OtherTerm)
 	case "index":
-		return say.Textf("%d", s.Entry.Index)
+		return fmt.Sprintf("%d", s.Entry.Index)
 	case "entry":
-		return cmp.Or(s.EntryName, say.Textf("entry %d", s.Entry.Index))
+		return cmp.Or(s.EntryName, fmt.Sprintf("entry %d", s.Entry.Index))
 	case "entries":
 		if s.Number == 1 {
 			return s.argument("entry")
 		}
-		return say.Textf("entries %d–%d", s.Entry.Index-raft.Index(s.Number)+1, s.Entry.Index)
+		return fmt.Sprintf("entries %d–%d", s.Entry.Index-raft.Index(s.Number)+1, s.Entry.Index)
 	case "number":
 		return strconv.FormatInt(s.Number, 10)
 	case "span":
@@ -153,7 +153,7 @@ func (s *Statement) argument(name string) string {
 // names returns the names of some servers, or their number if they are many.
 func names(list *assessment.List) string {
 	if list.Len > maxNames {
-		return say.Textf("%d servers", list.Len)
+		return fmt.Sprintf("%d servers", list.Len)
 	}
 	return wordlist.Servers(list.IDs())
 }
@@ -172,7 +172,7 @@ func (t *Timeouts) argument(name string) string {
 	default:
 		return ""
 	}
-	return say.Textf("%d", int64(span/raft.Millisecond))
+	return fmt.Sprintf("%d", int64(span/raft.Millisecond))
 }
 
 func (s *Statement) requestArgument(name string, data Excerpter) string {
@@ -222,7 +222,8 @@ func (s *Statement) countArgument(name string) string {
 	switch name {
 	case "count":
 		if t.Joint() {
-			return say.Textf("old %d of %d, new %d of %d", t.Old.Yes, t.Old.Of, t.New.Yes, t.New.Of)
+			return fmt.Sprintf("old %d of %d, new %d of %d",
+				t.Old.Yes, t.Old.Of, t.New.Yes, t.New.Of)
 		}
 		return Share(t, "")
 	case "share":
@@ -257,10 +258,10 @@ func (s *Statement) countArgument(name string) string {
 // such as "2 of 3 old and 1 of 3 new voters".
 func Share(t assessment.Tally, suffix string) string {
 	if t.Joint() {
-		return say.Textf("%d of %d old and %d of %d new voters", t.Old.Yes, t.Old.Of, t.New.Yes,
+		return fmt.Sprintf("%d of %d old and %d of %d new voters", t.Old.Yes, t.Old.Of, t.New.Yes,
 			t.New.Of)
 	}
-	return say.Textf("%d of %d%s", t.New.Yes, t.New.Of, suffix)
+	return fmt.Sprintf("%d of %d%s", t.New.Yes, t.New.Of, suffix)
 }
 
 // maxNames is how many servers a sentence names. It counts more.
@@ -272,11 +273,11 @@ func Span(t raft.Time) string {
 	case t < 0:
 		return "0 ms"
 	case t < raft.Millisecond && t > 0:
-		return say.Textf("%d us", int64(t))
+		return fmt.Sprintf("%d us", int64(t))
 	case t < raft.Second:
-		return say.Textf("%d ms", int64(t/raft.Millisecond))
+		return fmt.Sprintf("%d ms", int64(t/raft.Millisecond))
 	}
-	return say.Textf("%d.%d s", int64(t/raft.Second), int64(t%raft.Second/(100*raft.Millisecond)))
+	return fmt.Sprintf("%d.%d s", int64(t/raft.Second), int64(t%raft.Second/(100*raft.Millisecond)))
 }
 
 // sentenceData is the Excerpter for sentences.

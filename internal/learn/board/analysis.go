@@ -1,8 +1,9 @@
 package board
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Verdict says whether a position can occur.
@@ -62,12 +63,13 @@ func Analyse(p *Position) *Analysis {
 		return a
 	} else {
 		a.Verdict = Undecided
-		a.Reason = say.Textf("The search found no history up to term %d, but that is not a proof.",
+		a.Reason = fmt.Sprintf(
+			"The search found no history up to term %d, but that is not a proof.",
 			p.OwnTerm(p.Term()))
 	}
 	a.LaterTerm = laterTerm(*p)
 	if a.LaterTerm != 0 {
-		a.Reason += " " + say.Textf("These logs can occur if the current term is %d.",
+		a.Reason += " " + fmt.Sprintf("These logs can occur if the current term is %d.",
 			p.OwnTerm(a.LaterTerm))
 	}
 	return a
@@ -122,18 +124,19 @@ func describeHistory(history []Round) string {
 		return "One election is enough."
 	}
 	// The search does not prove that its history is the shortest.
-	return say.Textf("A run with %d successful elections produces these logs.", len(history))
+	return fmt.Sprintf("A run with %d successful elections produces these logs.", len(history))
 }
 
 func assumptions(p *Position) string {
-	text := say.Textf("Assumes that all servers are in term %d, and that no message is in flight.",
+	text := fmt.Sprintf(
+		"Assumes that all servers are in term %d, and that no message is in flight.",
 		p.OwnTerm(p.Term()))
 	if p.IsShifted() {
-		text += " " + say.Textf("All servers have the same entries before entry %d.",
+		text += " " + fmt.Sprintf("All servers have the same entries before entry %d.",
 			p.FirstIndex(1))
 	}
 	if len(p.Down) > len(p.Gone) {
-		text += " " + say.Textf("A server that is down keeps its log, and may come back.")
+		text += " " + fmt.Sprintf("A server that is down keeps its log, and may come back.")
 	}
 	return text
 }

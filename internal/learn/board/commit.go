@@ -4,9 +4,8 @@ package board
 // server that has it can ever lead, because that server can then replicate an entry of its own.
 
 import (
+	"fmt"
 	"slices"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // maxCommitStates bounds the search for future leaders.
@@ -59,7 +58,7 @@ func futureLeaders(p *Position) (leaders []Log, complete bool) {
 func describeCommit(p *Position, u *Unsafe, entry Log, leaders []Log, complete bool) string {
 	for _, id := range preferredLeaders(p) {
 		if slices.Contains(u.Holders, id) && hasMajority(p.Logs, p.Log(id), p.IsGone) {
-			return say.Textf("It can also still be committed, if %v leads.", p.Name(id))
+			return fmt.Sprintf("It can also still be committed, if %v leads.", p.Name(id))
 		}
 	}
 	switch {

@@ -1,9 +1,10 @@
 package board
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Election is the outcome if a server campaigns in the next term while the logs stay as they are.
@@ -70,30 +71,30 @@ func vote(p *Position, candidate, voter raft.NodeID) (grants bool, why string) {
 	case p.IsDown(voter):
 		return false, "It is down."
 	case p.IsDown(candidate):
-		return false, say.Textf("%v is down, and asks for no votes.", p.Name(candidate))
+		return false, fmt.Sprintf("%v is down, and asks for no votes.", p.Name(candidate))
 	case voter == candidate:
 		return true, "It votes for itself."
 	case p.IsShifted() && own.Index == 0:
-		return true, say.Textf("Its log ends at entry %d.", ownIndex)
+		return true, fmt.Sprintf("Its log ends at entry %d.", ownIndex)
 	case p.IsShifted() && theirs.Index == 0:
-		return false, say.Textf("It has entries after entry %d, and %v has none.", theirIndex,
+		return false, fmt.Sprintf("It has entries after entry %d, and %v has none.", theirIndex,
 			p.Name(candidate))
 	case own.Index == 0:
 		return true, "Its log is empty."
 	case theirs.Index == 0:
-		return false, say.Textf("It has entries, and %v has none.", p.Name(candidate))
+		return false, fmt.Sprintf("It has entries, and %v has none.", p.Name(candidate))
 	case behind == raft.WhyLogBehindTerm:
-		return false, say.Textf("Its last term, %d, is later than %d.", ownTerm, theirTerm)
+		return false, fmt.Sprintf("Its last term, %d, is later than %d.", ownTerm, theirTerm)
 	case behind == raft.WhyLogBehindIndex:
-		return false, say.Textf("Same last term, but its log is longer: %d > %d.", ownIndex,
+		return false, fmt.Sprintf("Same last term, but its log is longer: %d > %d.", ownIndex,
 			theirIndex)
 	case own.Term == theirs.Term:
-		return true, say.Textf("Same last term, and its log is not longer: %d ≤ %d.", ownIndex,
+		return true, fmt.Sprintf("Same last term, and its log is not longer: %d ≤ %d.", ownIndex,
 			theirIndex)
 	case own.Index > theirs.Index:
-		return true, say.Textf("Longer, but its last term, %d, is before %d.", ownTerm, theirTerm)
+		return true, fmt.Sprintf("Longer, but its last term, %d, is before %d.", ownTerm, theirTerm)
 	}
-	return true, say.Textf("Its last term, %d, is before %d.", ownTerm, theirTerm)
+	return true, fmt.Sprintf("Its last term, %d, is before %d.", ownTerm, theirTerm)
 }
 
 // hasMajority reports whether a majority would vote for a log, if the given servers are down.

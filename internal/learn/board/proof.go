@@ -3,11 +3,11 @@ package board
 // This file has the short proofs that a position cannot occur.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 type proof struct {
@@ -35,8 +35,8 @@ func gap(p *Position) *proof {
 	if p.Gap.Node == 0 {
 		return nil
 	}
-	return &proof{text: say.Textf("%v lacks entry %d, but has a later one.", p.Name(p.Gap.Node),
-		p.FirstIndex(int(p.Gap.Index))) + " " + say.Textf("Logs have no gaps, because a "+
+	return &proof{text: fmt.Sprintf("%v lacks entry %d, but has a later one.", p.Name(p.Gap.Node),
+		p.FirstIndex(int(p.Gap.Index))) + " " + fmt.Sprintf("Logs have no gaps, because a "+
 		"follower accepts an entry only if it has the one before.")}
 }
 
@@ -47,7 +47,7 @@ func fallingTerm(p *Position) *proof {
 	for s, l := range p.Logs {
 		for i := 1; i < len(l); i++ {
 			if l[i] < l[i-1] {
-				return &proof{say.Textf("On %v, term %d follows term %d, but the terms in a log "+
+				return &proof{fmt.Sprintf("On %v, term %d follows term %d, but the terms in a log "+
 					"never decrease.", p.Name(serverAt(s)), p.termAt(l, i), p.termAt(l, i-1)),
 					[]Cell{cell(s, i-1), cell(s, i)}}
 			}
@@ -62,7 +62,7 @@ func brokenLogMatching(p *Position) *proof {
 			fork := commonLength(a, b)
 			for i := fork; i < min(len(a), len(b)); i++ {
 				if a[i] == b[i] {
-					return &proof{say.Textf("%v and %v both have entry %d of term %d, so their "+
+					return &proof{fmt.Sprintf("%v and %v both have entry %d of term %d, so their "+
 						"logs must be equal up to it. But they differ at entry %d.",
 						p.Name(serverAt(r)), p.Name(serverAt(s)), p.FirstIndex(i+1), p.termAt(a, i),
 						p.FirstIndex(fork+1)),
@@ -81,8 +81,8 @@ func termStartsTwice(p *Position) *proof {
 				term := raft.Term(a[i])
 				startA, startB := len(a.before(term)), len(b.before(term))
 				if startB < len(b) && b[startB] == a[i] && startA != startB {
-					return &proof{say.Textf("Term %d starts at entry %d on %v and at entry %d on "+
-						"%v. But a term has only one leader, so it starts at only one index.",
+					return &proof{fmt.Sprintf("Term %d starts at entry %d on %v and at entry %d "+
+						"on %v. But a term has only one leader, so it starts at only one index.",
 						p.OwnTerm(term), p.FirstIndex(startA+1), p.Name(serverAt(r)),
 						p.FirstIndex(startB+1), p.Name(serverAt(s))),
 						[]Cell{cell(r, startA), cell(s, startB)}}
@@ -96,7 +96,8 @@ func termStartsTwice(p *Position) *proof {
 func futureEntry(p *Position) *proof {
 	for s, l := range p.Logs {
 		if i := len(l.before(p.Term() + 1)); i < len(l) {
-			return &proof{say.Textf("%v has an entry of term %d, but the current term is only %d.",
+			return &proof{fmt.Sprintf(
+				"%v has an entry of term %d, but the current term is only %d.",
 				p.Name(serverAt(s)), p.termAt(l, i), p.OwnTerm(p.Term())), []Cell{cell(s, i)}}
 		}
 	}
@@ -111,7 +112,7 @@ func leaderLacksOwnEntry(p *Position) *proof {
 	for s, l := range p.Logs {
 		if l.lastTerm() == term && !own.HasPrefix(l) {
 			i := max(commonLength(own, l), len(l.before(term)))
-			return &proof{say.Textf("%v has entry %d of term %d, which only the leader %v can "+
+			return &proof{fmt.Sprintf("%v has entry %d of term %d, which only the leader %v can "+
 				"have created. But %v lacks it, and a leader never removes its entries.",
 				p.Name(serverAt(s)), p.FirstIndex(i+1), p.OwnTerm(term), p.Name(p.Leader),
 				p.Name(p.Leader)), []Cell{cell(s, i)}}
@@ -232,19 +233,20 @@ func noMajority(p *Position) *proof {
 	slices.Sort(holders)
 
 	term := p.OwnTerm(b.term)
-	text := say.Textf("The leader of term %d must have been elected with an empty log.", term)
+	text := fmt.Sprintf("The leader of term %d must have been elected with an empty log.", term)
 	if elected != "" {
-		text = say.Textf("The leader of term %d must have been elected with a log that ended at "+
+		text = fmt.Sprintf("The leader of term %d must have been elected with a log that ended at "+
 			"entry %d of term %d.", term, p.LastIndex(len(elected)), p.OwnTerm(elected.lastTerm()))
 	} else if p.IsShifted() {
-		text = say.Textf("The leader of term %d must have been elected without entry %d.", term,
+		text = fmt.Sprintf("The leader of term %d must have been elected without entry %d.", term,
 			p.FirstIndex(1))
 	}
 
-	votes := say.Textf("But newer entries were already on %s, which leaves at most %d of %d votes.",
+	votes := fmt.Sprintf(
+		"But newer entries were already on %s, which leaves at most %d of %d votes.",
 		p.NameList(holders), len(p.Logs)-len(holders), len(p.Logs))
 	if len(b.spread) > 0 {
-		votes = say.Textf("But the newer entries that are now on %s were already on at least %d "+
+		votes = fmt.Sprintf("But the newer entries that are now on %s were already on at least %d "+
 			"of %d servers, which leaves no majority.", p.NameList(holders), len(holders),
 			len(p.Logs))
 	}

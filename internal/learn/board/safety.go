@@ -7,11 +7,11 @@ package board
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Unsafe is an entry that can still be erased from every server.
@@ -32,9 +32,9 @@ type Unsafe struct {
 // findSafeEntries sets the answers about the entries of a possible position.
 func (a *Analysis) findSafeEntries(p *Position) {
 	if len(p.Logs)-len(p.Gone) < facts.Majority(len(p.Logs)) {
-		a.SafeWhy = say.Textf("Only %d of %d servers remain, so no server can win again.",
+		a.SafeWhy = fmt.Sprintf("Only %d of %d servers remain, so no server can win again.",
 			len(p.Logs)-len(p.Gone), len(p.Logs)) + " " +
-			say.Textf("Entries that only the other servers had are lost.")
+			fmt.Sprintf("Entries that only the other servers had are lost.")
 		return
 	}
 	var safe Log
@@ -47,12 +47,13 @@ func (a *Analysis) findSafeEntries(p *Position) {
 		return
 	}
 	holders := holdersOf(p, safe)
-	a.SafeWhy = say.Textf("Entry %d is on %s, and no server that lacks it can ever win.",
-		p.LastIndex(len(safe)), p.NameList(holders)) + " " + say.Textf("Safe does not mean "+
+	a.SafeWhy = fmt.Sprintf("Entry %d is on %s, and no server that lacks it can ever win.",
+		p.LastIndex(len(safe)), p.NameList(holders)) + " " + fmt.Sprintf("Safe does not mean "+
 		"committed: for that, a leader must count a majority for an entry of its own term.")
 	if len(facts.Select(holders, p.IsDown)) == len(holders) {
-		a.SafeWhy += " " + say.Textf("These servers are down, so it is lost if none comes back.") +
-			" " + say.Textf("Write “gone” after a server that never will.")
+		a.SafeWhy += " " + fmt.Sprintf(
+			"These servers are down, so it is lost if none comes back.") +
+			" " + fmt.Sprintf("Write “gone” after a server that never will.")
 	}
 }
 
@@ -84,7 +85,7 @@ func safety(p *Position) (safe Log, unsafe []Unsafe) {
 		}
 		u := Unsafe{Index: entry.Last().Index, Term: entry.lastTerm(), Holders: holdersOf(p, entry)}
 		if len(u.Holders) == 0 {
-			u.Why = say.Textf("Entry %d of term %d is lost, because only servers that are gone "+
+			u.Why = fmt.Sprintf("Entry %d of term %d is lost, because only servers that are gone "+
 				"had it.", p.LastIndex(len(entry)), p.OwnTerm(u.Term))
 		} else {
 			u.Erasure = findErasure(p, entry)
@@ -222,17 +223,17 @@ func (u *Unsafe) describeErasure(p *Position) {
 
 	switch {
 	case len(rounds) > 1:
-		u.Why = say.Textf("Every possible next leader has entry %d of term %d. But %v can "+
+		u.Why = fmt.Sprintf("Every possible next leader has entry %d of term %d. But %v can "+
 			"overwrite newer entries with an older one, and later %v can win and erase it.",
 			index, term, p.Name(first), p.Name(last))
 	case leads:
-		u.Why = say.Textf("The leader %v lacks entry %d of term %d, and can erase it.",
+		u.Why = fmt.Sprintf("The leader %v lacks entry %d of term %d, and can erase it.",
 			p.Name(last), index, term)
 	case needsDown:
-		u.Why = say.Textf("Entry %d of term %d is on %d of %d servers, but once all are up, %v "+
+		u.Why = fmt.Sprintf("Entry %d of term %d is on %d of %d servers, but once all are up, %v "+
 			"can win and erase it.", index, term, len(u.Holders), len(p.Logs), p.Name(last))
 	default:
-		u.Why = say.Textf("Entry %d of term %d is on %d of %d servers, but %v can win and erase "+
+		u.Why = fmt.Sprintf("Entry %d of term %d is on %d of %d servers, but %v can win and erase "+
 			"it.", index, term, len(u.Holders), len(p.Logs), p.Name(last))
 	}
 }

@@ -1,13 +1,13 @@
 package coach
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -82,12 +82,12 @@ func (p *position) refusal(m Move) string {
 		verb == "cut" && p.isolated(id), verb == "reconnect" && !p.isolated(id):
 		return notPossible
 	case s.IsDown() && (verb == "kill" || verb == "write" || verb == "read"):
-		return say.Textf("%v is down, and cannot answer.", id)
+		return fmt.Sprintf("%v is down, and cannot answer.", id)
 	case verb == "timeout" && !s.IsDown() && s.Role == raft.Leader:
-		return say.Textf("%v is a leader, and leaders do not time out.", id)
+		return fmt.Sprintf("%v is a leader, and leaders do not time out.", id)
 	case verb == "timeout":
 		if config := p.judge.State().Node(id).Configuration(); !config.Voter(id) {
-			return say.Textf("%v is not a voter, and cannot be elected.", id)
+			return fmt.Sprintf("%v is not a voter, and cannot be elected.", id)
 		}
 	}
 	return ""

@@ -9,11 +9,11 @@
 package coach
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Task is a goal, with its starting position and the moves that it offers.
@@ -101,7 +101,7 @@ func (t *Task) CheckRoutes() error {
 		s := t.newSearch(start)
 		s.try(route)
 		if !slices.Equal(s.best, route) {
-			return say.Errorf("the route %q does not work with the goal's moves", t.Routes[i])
+			return fmt.Errorf("the route %q does not work with the goal's moves", t.Routes[i])
 		}
 	}
 	return nil
@@ -117,7 +117,7 @@ func (t *Task) replay(history []Move) (start, p *position, err error) {
 		var refusal string
 		p, refusal = p.after(m)
 		if p == nil {
-			return nil, nil, say.Errorf("replaying the move %q: %s", string(m), refusal)
+			return nil, nil, fmt.Errorf("replaying the move %q: %s", string(m), refusal)
 		}
 	}
 	return start, p, nil

@@ -4,13 +4,13 @@ package coach
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/learn/goal"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // answer describes what came of the move that led from before to p.
@@ -54,27 +54,27 @@ func (p *position) effect(before *position, m Move) string {
 		wasToldToStart := n.ID == id && (verb == "restart" || verb == "timeout")
 		switch {
 		case !n.Alive && (old.Alive || wasToldToStart):
-			return say.Textf("%v is down now.", n.ID)
+			return fmt.Sprintf("%v is down now.", n.ID)
 		case n.Alive && !old.Alive:
-			return say.Textf("%v restarted.", n.ID)
+			return fmt.Sprintf("%v restarted.", n.ID)
 		case n.Paused && !old.Paused:
-			return say.Textf("%v is paused now.", n.ID)
+			return fmt.Sprintf("%v is paused now.", n.ID)
 		case !n.Paused && old.Paused:
-			return say.Textf("%v runs again.", n.ID)
+			return fmt.Sprintf("%v runs again.", n.ID)
 		}
 	}
 
 	switch cuts := p.cuts(0); {
 	case verb == "timeout" && p.usedTerm != 0:
-		return say.Textf("Term %d was taken, so %v tried again.", p.usedTerm, id)
+		return fmt.Sprintf("Term %d was taken, so %v tried again.", p.usedTerm, id)
 	case before.misdirected(m) && p.judge.Assess().Leader != nil:
-		return say.Textf("%v is not the leader.", id)
+		return fmt.Sprintf("%v is not the leader.", id)
 	case verb == "read" && p.isolated(id):
-		return say.Textf("%v cannot reach the others.", id)
+		return fmt.Sprintf("%v cannot reach the others.", id)
 	case verb == "cut":
-		return say.Textf("%v is cut off now.", id)
+		return fmt.Sprintf("%v is cut off now.", id)
 	case verb == "reconnect":
-		return say.Textf("%v is connected again.", id)
+		return fmt.Sprintf("%v is connected again.", id)
 	case cuts == before.cuts(0) && !strings.HasPrefix(string(m), "do partition"):
 		return ""
 	case cuts == 0:
@@ -86,7 +86,7 @@ func (p *position) effect(before *position, m Move) string {
 func (p *position) describeCuts(m Move) string {
 	for _, n := range p.judge.State().Nodes {
 		if p.isolated(n.ID) && p.cuts(n.ID) == p.cuts(0) {
-			return say.Textf("%v is cut off now.", n.ID)
+			return fmt.Sprintf("%v is cut off now.", n.ID)
 		}
 	}
 	if strings.HasPrefix(string(m), "do partition") {
@@ -118,11 +118,11 @@ func (t *Task) hint(p *position, m Move) []string {
 		return []string{"Wait for a timer to run out."}
 	case "do":
 		i := slices.IndexFunc(t.Offers, func(o Offer) bool { return o.Name == string(m) })
-		return []string{say.Textf("Press “%s”.", t.Offers[i].Label)}
+		return []string{fmt.Sprintf("Press “%s”.", t.Offers[i].Label)}
 	}
 	instruction := strings.Replace(instructions[verb], "%v", id.String(), 1)
 	if verb == "timeout" && !p.judge.State().Node(id).Alive {
-		instruction = say.Textf("Let %v time out, which also restarts it.", id)
+		instruction = fmt.Sprintf("Let %v time out, which also restarts it.", id)
 	}
 	if fact := p.fact(verb, id); fact != "" {
 		return []string{fact, instruction}

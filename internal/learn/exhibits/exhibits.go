@@ -21,10 +21,10 @@ package exhibits
 
 import (
 	"embed"
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft/museum"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/scenario"
 )
 
@@ -70,7 +70,7 @@ func All() ([]Exhibit, error) {
 		}
 		_, name, _ := strings.Cut(strings.TrimSuffix(file.Name(), ".txt"), "-")
 		if all[i], err = parse(name, string(text)); err != nil {
-			return nil, say.Errorf("parsing the exhibit %s: %w", name, err)
+			return nil, fmt.Errorf("parsing the exhibit %s: %w", name, err)
 		}
 	}
 	return all, nil
@@ -108,7 +108,7 @@ func parse(name, text string) (x Exhibit, err error) {
 			x.Right.Text, caption = rest, &x.Right
 		case "expect":
 			if caption == nil {
-				return x, say.Errorf("%q needs a caption before it", line)
+				return x, fmt.Errorf("%q needs a caption before it", line)
 			}
 			caption.Claims = append(caption.Claims, rest)
 		case ">":

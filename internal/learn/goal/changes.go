@@ -3,6 +3,7 @@ package goal
 // This file reports facts about the cluster's state, and how it differs from an earlier state.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -11,7 +12,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -96,7 +96,7 @@ func (j *Judge) Changes(before *Judge) []string {
 	c.add("counts %s voters now.", "count %s voters now.",
 		func(old, n *trace.NodeState) string {
 			voters := len(n.Configuration().Voters)
-			return when(voters != len(old.Configuration().Voters), say.Textf("%d", voters))
+			return when(voters != len(old.Configuration().Voters), fmt.Sprintf("%d", voters))
 		})
 	return c.text
 }
@@ -107,16 +107,16 @@ func (j *Judge) TermChanges(before *Judge) []string {
 	now := j.Assess()
 	for _, old := range before.Assess().Servers {
 		if s := now.Server(old.ID); old.Leads() && s.Runs() && !s.Leads() {
-			c.text = append(c.text, say.Textf("%v no longer leads.", s.ID))
+			c.text = append(c.text, fmt.Sprintf("%v no longer leads.", s.ID))
 		}
 	}
 	c.add("has an entry of term %s now.", "have an entry of term %s now.",
 		func(old, n *trace.NodeState) string {
 			term := n.Log.Last().Term
-			return when(term > old.Log.Last().Term, say.Textf("%d", term))
+			return when(term > old.Log.Last().Term, fmt.Sprintf("%d", term))
 		})
 	c.add("is in term %s now.", "are in term %s now.", func(old, n *trace.NodeState) string {
-		return when(n.Term != old.Term, say.Textf("%d", n.Term))
+		return when(n.Term != old.Term, fmt.Sprintf("%d", n.Term))
 	})
 	return c.text
 }

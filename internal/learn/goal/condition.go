@@ -1,13 +1,13 @@
 package goal
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -51,7 +51,7 @@ func parseCondition(text string) (c condition, err error) {
 			t.text, t.negated = strings.CutPrefix(strings.TrimSpace(part), "no ")
 			t.holds = parseTest(strings.Fields(t.text))
 			if t.holds == nil {
-				return nil, say.Errorf("cannot parse the goal %q: see parseCondition in "+
+				return nil, fmt.Errorf("cannot parse the goal %q: see parseCondition in "+
 					"internal/learn/goal for the tests", part)
 			}
 			tests = append(tests, t)

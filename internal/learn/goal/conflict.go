@@ -3,12 +3,12 @@ package goal
 // This file describes two servers that have committed different entries at one index.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // conflict is a commit that differs from the first commit of its index.
@@ -37,7 +37,7 @@ func (j *Judge) NewConflict(before *Judge) []string {
 		if n := &j.state.Nodes[i]; entry.In(n) == facts.Replaced &&
 			facts.Acknowledged(leader, n.ID, entry.Index) {
 			return append(text,
-				say.Textf("%v mistook the entry of %v for a copy of its own.", leader.ID, n.ID))
+				fmt.Sprintf("%v mistook the entry of %v for a copy of its own.", leader.ID, n.ID))
 		}
 	}
 	return text
@@ -45,7 +45,7 @@ func (j *Judge) NewConflict(before *Judge) []string {
 
 func (j *Judge) conflictText() string {
 	c := j.conflict
-	return say.Textf("%v and %v each committed a different entry %d.",
+	return fmt.Sprintf("%v and %v each committed a different entry %d.",
 		j.commits[c.index-1].node, c.node, c.index)
 }
 
@@ -61,5 +61,5 @@ func (j *Judge) describeErasures() []string {
 	if ids == nil {
 		return nil
 	}
-	return []string{say.Textf("The earlier one was erased on %s.", wordlist.Servers(ids))}
+	return []string{fmt.Sprintf("The earlier one was erased on %s.", wordlist.Servers(ids))}
 }

@@ -13,6 +13,7 @@ package goal
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -20,7 +21,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -136,7 +136,7 @@ func (j *Judge) observe(ev *trace.Event) {
 		j.broken = append(j.broken, body.Check)
 		if body.Check == "broken" && len(body.Nodes) == 1 {
 			if n := j.state.Node(body.Nodes[0]); n != nil && !n.Alive {
-				j.damage = finding{text: []string{say.Textf("%v cannot start.", n.ID)},
+				j.damage = finding{text: []string{fmt.Sprintf("%v cannot start.", n.ID)},
 					light: []string{n.ID.String()}}
 			}
 		}
@@ -159,7 +159,7 @@ func (j *Judge) observeSafety(n *trace.NodeState, note *raft.Note) {
 		for _, w := range j.winners {
 			if w.term == note.Term && w.candidate != n.ID {
 				j.damage = finding{
-					text: []string{say.Textf("%v and %v both won term %d.", w.candidate, n.ID,
+					text: []string{fmt.Sprintf("%v and %v both won term %d.", w.candidate, n.ID,
 						w.term)},
 					light: doubleVote(w, n)}
 			}
@@ -179,9 +179,9 @@ func (j *Judge) observeSafety(n *trace.NodeState, note *raft.Note) {
 			if write := j.writeAt(index, term); write != "" {
 				j.erased = true
 				j.damage = finding{
-					text: []string{say.Textf("Leader %v overwrote %s, which was committed.",
+					text: []string{fmt.Sprintf("Leader %v overwrote %s, which was committed.",
 						cmp.Or(note.Peer, n.Leader), write)},
-					light: []string{say.Textf("e%d", index),
+					light: []string{fmt.Sprintf("e%d", index),
 						"you:" + strings.ReplaceAll(write, " ", "")}}
 			}
 		}
@@ -196,8 +196,8 @@ func doubleVote(first winner, second *trace.NodeState) []string {
 		if b.Granted && b.Peer != first.candidate && b.Peer != second.ID &&
 			slices.Contains(first.ballots, b) {
 			return append(light, b.Peer.String(),
-				say.Textf("say:%v>%v:voteReply", b.Peer, first.candidate),
-				say.Textf("say:%v>%v:voteReply", b.Peer, second.ID))
+				fmt.Sprintf("say:%v>%v:voteReply", b.Peer, first.candidate),
+				fmt.Sprintf("say:%v>%v:voteReply", b.Peer, second.ID))
 		}
 	}
 	return light
@@ -218,7 +218,7 @@ func (j *Judge) observeCommit(n *trace.NodeState, index raft.Index) {
 	if first := j.commits[index-1]; first.term != term && decided && !j.erased {
 		j.conflict = conflict{index, commit{n.ID, term}}
 		j.damage = finding{conflict: true, text: []string{j.conflictText()},
-			light: []string{say.Textf("e%d", index)}}
+			light: []string{fmt.Sprintf("e%d", index)}}
 	}
 }
 
@@ -241,8 +241,8 @@ func (j *Judge) observeRetry(index raft.Index, term raft.Term) {
 		case write == retried:
 			j.undone = true
 			j.damage = finding{
-				text:  []string{say.Textf("The retry of %s undid %s.", retried, newer)},
-				light: []string{say.Textf("e%d", i), say.Textf("e%d", index), "v"}}
+				text:  []string{fmt.Sprintf("The retry of %s undid %s.", retried, newer)},
+				light: []string{fmt.Sprintf("e%d", i), fmt.Sprintf("e%d", index), "v"}}
 			return
 		}
 	}

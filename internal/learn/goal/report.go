@@ -1,6 +1,7 @@
 package goal
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -124,7 +124,7 @@ func (j *Judge) observeElection(at raft.Time, n *trace.NodeState, note *raft.Not
 			e.deposed = n.ID
 			if j.condition.mentions("deposed") {
 				j.damage = finding{
-					text: []string{say.Textf("The higher term of %v deposed %v.", e.candidate,
+					text: []string{fmt.Sprintf("The higher term of %v deposed %v.", e.candidate,
 						n.ID)},
 					light: []string{e.candidate.String(), n.ID.String()}}
 			}
@@ -152,14 +152,14 @@ func (j *Judge) TermWasUsed(id raft.NodeID) bool {
 func (j *Judge) describeElection(e election) finding {
 	f := finding{at: e.at, stopped: !e.won}
 	if e.won {
-		f.text = []string{say.Textf("%v won term %d.", e.candidate, e.term)}
+		f.text = []string{fmt.Sprintf("%v won term %d.", e.candidate, e.term)}
 		switch {
 		case j.reached:
 		case j.condition.mentions("broken leaderCompleteness"):
 			f.stopped, f.text = true, append(f.text, "It has every committed entry.")
 		case e.deposed != 0:
 			f.stopped = true
-			f.text = append(f.text, say.Textf("%v saw that term and stepped down.", e.deposed))
+			f.text = append(f.text, fmt.Sprintf("%v saw that term and stepped down.", e.deposed))
 		}
 		return f
 	}
@@ -175,7 +175,7 @@ func (j *Judge) describeElection(e election) finding {
 		if e.pre {
 			class = "preVote"
 		}
-		f.light = []string{say.Textf("say:%v<>%v:%s", e.candidate, e.refusals[0].Peer, class)}
+		f.light = []string{fmt.Sprintf("say:%v<>%v:%s", e.candidate, e.refusals[0].Peer, class)}
 	}
 
 	a := j.Assess()
@@ -189,12 +189,12 @@ func (j *Judge) describeElection(e election) finding {
 
 	needed := j.majority(e.candidate)
 	if config := j.state.Node(e.candidate).Configuration(); config.Joint() || e.votes >= needed {
-		f.text = append(f.text, say.Textf("%v has not won term %d.", e.candidate, e.term))
+		f.text = append(f.text, fmt.Sprintf("%v has not won term %d.", e.candidate, e.term))
 	} else if e.pre {
-		f.text = append(f.text, say.Textf("%v got %d of the %d pre-votes that it needs.",
+		f.text = append(f.text, fmt.Sprintf("%v got %d of the %d pre-votes that it needs.",
 			e.candidate, e.votes, needed))
 	} else {
-		f.text = append(f.text, say.Textf("%v got %d of the %d votes that it needs.",
+		f.text = append(f.text, fmt.Sprintf("%v got %d of the %d votes that it needs.",
 			e.candidate, e.votes, needed))
 	}
 	return f
@@ -205,13 +205,13 @@ func describeRefusals(e election) string {
 	byReason := func(b trace.Ballot) string {
 		switch b.Why {
 		case raft.WhyLogBehindTerm, raft.WhyLogBehindIndex:
-			return say.Textf(": the log of %v is behind.", e.candidate)
+			return fmt.Sprintf(": the log of %v is behind.", e.candidate)
 		case raft.WhyAlreadyVoted:
-			return say.Textf(": already voted in term %d.", e.term)
+			return fmt.Sprintf(": already voted in term %d.", e.term)
 		case raft.WhyLeaderKnown, raft.WhyLeaderAlive:
 			return ": there is a leader already."
 		case raft.WhyStaleTerm:
-			return say.Textf(": term %d is over.", e.term)
+			return fmt.Sprintf(": term %d is over.", e.term)
 		}
 		return "."
 	}

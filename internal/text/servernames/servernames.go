@@ -5,7 +5,7 @@
 // S0 or n0. Each output therefore passes its finished texts through Names.Relabel, exactly once.
 // IDs, and the texts inside events and recordings, are never changed.
 //
-// The package is linked into the web UI's WebAssembly binary, so it must not import fmt or regexp.
+// The package is linked into the web UI's WebAssembly binary, so it must not import regexp.
 package servernames
 
 import (

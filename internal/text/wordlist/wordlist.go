@@ -1,5 +1,4 @@
-// Package wordlist joins words into an English list, such as "S1, S2 and S5". It is linked into the
-// web UI's WebAssembly binary, so it must not import fmt, which would enlarge that binary.
+// Package wordlist joins words into an English list, such as "S1, S2 and S5".
 package wordlist
 
 import (

@@ -3,13 +3,14 @@
 // It uses only what clients saw, key by key, and continues from its last result. Package linear
 // answers the same question after a run, by another search; tests compare the two.
 //
-// Porcupine, the usual Go library for this, needs the complete history, and would add fmt, reflect
-// and time to the WebAssembly build. 'raftarium check --linear' uses it.
+// Porcupine, the usual Go library for this, needs the complete history.
+// 'raftarium check --linear' uses it.
 package told
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -172,11 +173,11 @@ func (k *register) andWaiting(h *History) []Operation {
 func (k *register) why() string {
 	switch {
 	case k.vague:
-		return say.Textf("The events do not say what the cas of %s expects.", quote(k.key))
+		return fmt.Sprintf("The events do not say what the cas of %s expects.", quote(k.key))
 	case k.now.full:
-		return say.Textf("Too many requests for %s have an unknown outcome.", quote(k.key))
+		return fmt.Sprintf("Too many requests for %s have an unknown outcome.", quote(k.key))
 	case k.now.skipped:
-		return say.Textf("At times there were too many requests for %s at once.", quote(k.key))
+		return fmt.Sprintf("At times there were too many requests for %s at once.", quote(k.key))
 	}
 	return ""
 }

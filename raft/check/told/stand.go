@@ -1,8 +1,9 @@
 package told
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/internal/text/verbatim"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // A key is judged by all ways in which it can have come to where it stands. A write takes effect as
@@ -231,18 +232,18 @@ func (s *stand) settle() {
 // unexplained says why no way leads to what a client was told. It is always a read: a write can
 // happen at any moment.
 func (r *request) unexplained() *Ruling {
-	found := &Ruling{Verdict: Broken, Text: say.Textf("Client %d read %s = %s, and no order of "+
+	found := &Ruling{Verdict: Broken, Text: fmt.Sprintf("Client %d read %s = %s, and no order of "+
 		"the requests explains that.", r.Client, quote(r.Key), quote(r.Got))}
 	if w := &r.before; w.Op != "" {
-		found.Text = say.Textf("Client %d read %s = %s, and no order of the requests explains "+
+		found.Text = fmt.Sprintf("Client %d read %s = %s, and no order of the requests explains "+
 			"that: before it asked, client %d had been told that its %s is done.", r.Client,
 			quote(r.Key), quote(r.Got), w.Client, w.words())
 		found.Evidence = []Evidence{{w.Return, w.To,
-			say.Textf("Client %d is told that its %s is done.", w.Client, w.words())}}
+			fmt.Sprintf("Client %d is told that its %s is done.", w.Client, w.words())}}
 	}
 	found.Evidence = append(found.Evidence,
-		Evidence{r.Call, r.From, say.Textf("Client %d asks for %s.", r.Client, quote(r.Key))},
-		Evidence{r.Return, r.To, say.Textf("Client %d reads %s = %s.", r.Client, quote(r.Key),
+		Evidence{r.Call, r.From, fmt.Sprintf("Client %d asks for %s.", r.Client, quote(r.Key))},
+		Evidence{r.Return, r.To, fmt.Sprintf("Client %d reads %s = %s.", r.Client, quote(r.Key),
 			quote(r.Got))})
 	return found
 }
@@ -250,10 +251,10 @@ func (r *request) unexplained() *Ruling {
 // words says what a write does.
 func (op *Operation) words() string {
 	if op.Op == "delete" {
-		return say.Textf("delete of %s", quote(op.Key))
+		return fmt.Sprintf("delete of %s", quote(op.Key))
 	}
-	return say.Textf("put of %s = %s", quote(op.Key), quote(op.Value))
+	return fmt.Sprintf("put of %s = %s", quote(op.Key), quote(op.Value))
 }
 
 // quote returns a key or a value as it appears in a sentence.
-func quote(data string) string { return verbatim.Mark(say.Textf("%q", data)) }
+func quote(data string) string { return verbatim.Mark(fmt.Sprintf("%q", data)) }

@@ -4,9 +4,10 @@
 package swarm
 
 import (
+	"fmt"
+
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -83,12 +84,12 @@ func RunConfig(cfg sim.Config) (Result, error) { return RunWith(cfg, Options{}) 
 // RunWith is RunConfig with options.
 func RunWith(cfg sim.Config, opt Options) (Result, error) {
 	if cfg.Nemesis.Every <= 0 || cfg.Nemesis.Until <= 0 {
-		return Result{}, say.Errorf("swarm: the accidents of seed %d never end", cfg.Seed)
+		return Result{}, fmt.Errorf("swarm: the accidents of seed %d never end", cfg.Seed)
 	}
 	cfg.Raft.SelfCheck = cfg.Raft.Rules == nil // with broken rules the checker shall notice first
 	c, err := sim.New(cfg)
 	if err != nil {
-		return Result{}, say.Errorf("swarm: seed %d: %w", cfg.Seed, err)
+		return Result{}, fmt.Errorf("swarm: seed %d: %w", cfg.Seed, err)
 	}
 	r := runner{cluster: c, checker: check.New(c.Header()), live: check.NewLiveness(c.Header()),
 		late: check.NewLiveness(c.Header()), Options: opt,
@@ -210,12 +211,12 @@ func (r *runner) judged() Result {
 	}
 	if res.Check, res.Text = notWell(r.live, res.At); res.Check == "" && !r.served {
 		res.Check = "served"
-		res.Text = say.Textf("a write that was asked for when peace had come was not done within "+
-			"%d ms", int64((res.At-r.cluster.Peace().From)/raft.Millisecond))
+		res.Text = fmt.Sprintf("a write that was asked for when peace had come was not done "+
+			"within %d ms", int64((res.At-r.cluster.Peace().From)/raft.Millisecond))
 	}
 	if res.Check == "" && r.cluster.Expiring() {
 		res.Check = "expires"
-		res.Text = say.Textf("a key with a TTL still existed %d ms after the last fault",
+		res.Text = fmt.Sprintf("a key with a TTL still existed %d ms after the last fault",
 			int64((res.At-r.cluster.Peace().From)/raft.Millisecond))
 	}
 	switch {

@@ -1,11 +1,10 @@
 package ndjson
 
 import (
+	"fmt"
 	"io"
 	"strconv"
 	"unicode/utf8"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // This is JSON as package encoding/json has it, without reflection: a page that opens a recording
@@ -46,7 +45,7 @@ func (p *parser) fail(want string) {
 	case p.at >= len(p.b):
 		p.err = io.ErrUnexpectedEOF
 	default:
-		p.err = say.Errorf("at byte %d stands %q, not %s", p.at, string(p.b[p.at:p.at+1]), want)
+		p.err = fmt.Errorf("at byte %d stands %q, not %s", p.at, string(p.b[p.at:p.at+1]), want)
 	}
 	p.at = len(p.b)
 }

@@ -3,9 +3,8 @@ package ndjson
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
-
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // mostLine is the longest line that is read, in bytes.
@@ -26,7 +25,7 @@ func (l *lines) next() ([]byte, error) {
 			return l.take(from+i, from+i+1), nil
 		}
 		if from = len(l.buf); from > mostLine {
-			return nil, say.Errorf("ndjson: line %d is longer than %d bytes", l.n+1, mostLine)
+			return nil, fmt.Errorf("ndjson: line %d is longer than %d bytes", l.n+1, mostLine)
 		}
 		if l.end != nil {
 			return l.last()
@@ -45,7 +44,7 @@ func (l *lines) take(n, next int) []byte {
 func (l *lines) last() ([]byte, error) {
 	switch {
 	case !errors.Is(l.end, io.EOF):
-		return nil, say.Errorf("ndjson: read line %d: %w", l.n+1, l.end)
+		return nil, fmt.Errorf("ndjson: read line %d: %w", l.n+1, l.end)
 	case len(l.buf) == 0:
 		return nil, io.EOF
 	}

@@ -8,9 +8,9 @@ package ndjson
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -29,7 +29,7 @@ func NewWriter(w io.Writer, h trace.Header) (*Writer, error) {
 	n.p.begin()
 	n.p.Text("format", format)
 	if err := trace.WalkHeader(&h, &n.p); err != nil {
-		return nil, say.Errorf("ndjson: write the header: %w", err)
+		return nil, fmt.Errorf("ndjson: write the header: %w", err)
 	}
 	return n, n.line()
 }
@@ -39,14 +39,14 @@ func (n *Writer) Append(ev *trace.Event) error {
 	n.p.begin()
 	c := *ev
 	if err := trace.WalkEvent(&c, &n.p); err != nil {
-		return say.Errorf("ndjson: write an event: %w", err)
+		return fmt.Errorf("ndjson: write an event: %w", err)
 	}
 	return n.line()
 }
 
 func (n *Writer) line() error {
 	if _, err := n.w.Write(n.p.end()); err != nil {
-		return say.Errorf("ndjson: write a line: %w", err)
+		return fmt.Errorf("ndjson: write a line: %w", err)
 	}
 	return nil
 }
@@ -63,20 +63,20 @@ func NewReader(r io.Reader) (*Reader, error) {
 	n := &Reader{lines: lines{r: r}}
 	s, err := n.next()
 	if errors.Is(err, io.EOF) {
-		err = say.Errorf("ndjson: line 1: %w", io.ErrUnexpectedEOF)
+		err = fmt.Errorf("ndjson: line 1: %w", io.ErrUnexpectedEOF)
 	}
 	if err != nil {
 		return nil, err
 	}
 	if got := s.Text("format", ""); got != format {
-		return nil, say.Errorf("ndjson: line 1: the format is %q and not %q", got, format)
+		return nil, fmt.Errorf("ndjson: line 1: the format is %q and not %q", got, format)
 	}
 	major := s.Uint("major", 0)
 	if s.err != nil || major == 0 {
-		return nil, n.check(s, say.Errorf("the major version is missing"))
+		return nil, n.check(s, fmt.Errorf("the major version is missing"))
 	}
 	if major != trace.Major {
-		return nil, say.Errorf("ndjson: this is a trace of major version %d, and this program "+
+		return nil, fmt.Errorf("ndjson: this is a trace of major version %d, and this program "+
 			"reads major version %d only", major, trace.Major)
 	}
 	if err := n.check(s, trace.WalkHeader(&n.header, s)); err != nil {
@@ -103,7 +103,7 @@ func (n *Reader) check(s *scanner, err error) error {
 		err = s.err
 	}
 	if err != nil {
-		return say.Errorf("ndjson: line %d: %w", n.lines.n, err)
+		return fmt.Errorf("ndjson: line %d: %w", n.lines.n, err)
 	}
 	return nil
 }
@@ -120,7 +120,7 @@ func (n *Reader) next() (*scanner, error) {
 		}
 		m, err := object(line)
 		if err != nil {
-			return nil, say.Errorf("ndjson: line %d: %w", n.lines.n, err)
+			return nil, fmt.Errorf("ndjson: line %d: %w", n.lines.n, err)
 		}
 		return &scanner{stack: []frame{{object: m}}}, nil
 	}

@@ -2,11 +2,11 @@ package ndjson
 
 import (
 	"encoding/base64"
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -39,7 +39,7 @@ func (s *scanner) get(name string) any {
 
 func (s *scanner) fail(name string, v any, want string) {
 	if s.err == nil {
-		s.err = say.Errorf("%s is %s, not %s", name, written(v), want)
+		s.err = fmt.Errorf("%s is %s, not %s", name, written(v), want)
 	}
 }
 

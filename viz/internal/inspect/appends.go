@@ -2,10 +2,10 @@ package inspect
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // appendEntries lists the checks of Node.appendReceived.
@@ -69,12 +69,12 @@ func (h *handling) previousEntry(a *raft.AppendEntries) {
 	}
 	term, held := n.Log.TermAt(a.PrevIndex)
 	c := compare(termAt(a.PrevIndex), term, "=", "prevLogTerm", a.PrevTerm)
-	label := say.Textf("term %d = term %d", a.PrevTerm, term)
+	label := fmt.Sprintf("term %d = term %d", a.PrevTerm, term)
 	if !held {
 		c = compare("len(log)", n.Log.Last().Index, "≥", "prevLogIndex", a.PrevIndex)
-		label = say.Textf("no entry %d", a.PrevIndex)
+		label = fmt.Sprintf("no entry %d", a.PrevIndex)
 	} else if !c.holds {
-		label = say.Textf("term %d ≠ term %d", a.PrevTerm, term)
+		label = fmt.Sprintf("term %d ≠ term %d", a.PrevTerm, term)
 	}
 	if !h.ended {
 		h.mark(facts.Entry{Index: a.PrevIndex, Term: a.PrevTerm},

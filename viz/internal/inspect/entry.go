@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"fmt"
 	"slices"
 	"sort"
 	"strings"
@@ -8,7 +9,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -24,7 +24,7 @@ type commit struct {
 
 func (x *Inspector) entryReport(in *Input) Report {
 	e := in.Selection.Entry
-	r := Report{Kind: "entry", Title: say.Textf("Entry %d", e.Index), Code: Code{Rule: "commit"},
+	r := Report{Kind: "entry", Title: fmt.Sprintf("Entry %d", e.Index), Code: Code{Rule: "commit"},
 		Groups: []Group{{Fields: []Field{number("index", e.Index), number("term", e.Term),
 			{Name: "command", Entries: []facts.Entry{e}}}}}}
 	if serial := serialNumber(in.Bodies, e); serial > 0 {
@@ -46,11 +46,11 @@ func (x *Inspector) entryReport(in *Input) Report {
 	}
 	switch c := x.commit; {
 	case c != nil && c.leader != 0 && c.ordinal < in.Ordinal:
-		r.Subtitle = say.Textf("committed by %v", c.leader)
+		r.Subtitle = fmt.Sprintf("committed by %v", c.leader)
 		r.Heading, r.Checks = commitHeading, c.checks
 		if c.index > e.Index {
 			r.Notices = append(r.Notices,
-				say.Textf("It was committed together with entry %d.", c.index))
+				fmt.Sprintf("It was committed together with entry %d.", c.index))
 		}
 		r.Links = append(r.Links, Link{Rel: "cause", Key: in.line(c.ordinal).Key})
 	case anyServer(in.State, e.CommittedOn):

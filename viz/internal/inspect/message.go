@@ -1,12 +1,12 @@
 package inspect
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
@@ -36,7 +36,7 @@ func messageReport(in *Input, d *delivery) Report {
 	}
 
 	r := Report{Kind: "message", Title: verbatim.Mark(name), At: d.sent.At,
-		Subtitle: say.Textf("from %v to %v", m.From, m.To),
+		Subtitle: fmt.Sprintf("from %v to %v", m.From, m.To),
 		Groups:   []Group{{Fields: fields}}, Code: codeOf(m, nil),
 		Message: Selection{Event: d.sent.ID, Copy: d.copy}}
 	if extension := extensionOf(m); extension != "" {
@@ -56,7 +56,7 @@ func messageReport(in *Input, d *delivery) Report {
 	r.Checks, r.Outcome = h.checks, h.outcome
 	r.Notices = append(r.Notices, h.notices...)
 	if len(r.Checks) > 0 {
-		r.Heading = say.Textf("What %v checked (Figure %d of the paper)", m.To, h.figure)
+		r.Heading = fmt.Sprintf("What %v checked (Figure %d of the paper)", m.To, h.figure)
 	}
 
 	if h.decision != nil {

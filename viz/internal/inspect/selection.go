@@ -1,12 +1,12 @@
 package inspect
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -26,13 +26,13 @@ func (s Selection) Key() string {
 	case s.Server != 0:
 		return s.Server.String()
 	case s.Entry.Index != 0:
-		return say.Textf("e%d@%d", s.Entry.Index, s.Entry.Term)
+		return fmt.Sprintf("e%d@%d", s.Entry.Index, s.Entry.Term)
 	case id.None():
 		return ""
 	case s.Copy > 0:
-		return say.Textf("m%d.%d.%d.%d", uint32(id.Node), id.Boot, id.N, s.Copy)
+		return fmt.Sprintf("m%d.%d.%d.%d", uint32(id.Node), id.Boot, id.N, s.Copy)
 	default:
-		return say.Textf("m%d.%d.%d", uint32(id.Node), id.Boot, id.N)
+		return fmt.Sprintf("m%d.%d.%d", uint32(id.Node), id.Boot, id.N)
 	}
 }
 

@@ -2,10 +2,10 @@ package inspect
 
 import (
 	"cmp"
+	"fmt"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // requestVote lists the checks of Node.voteRequested.
@@ -34,12 +34,13 @@ func (h *handling) requestVote(r *raft.RequestVote) {
 
 	last := n.Log.Last()
 	upToDate := compare("lastLogTerm", r.LastTerm, ">", termAt(last.Index), last.Term)
-	label := say.Textf("term %d %s term %d", r.LastTerm, relation(r.LastTerm, last.Term), last.Term)
+	label := fmt.Sprintf("term %d %s term %d",
+		r.LastTerm, relation(r.LastTerm, last.Term), last.Term)
 	if r.LastTerm == last.Term {
 		length := compare("lastLogIndex", r.LastIndex, "≥", "len(log)", last.Index)
 		upToDate = compare("lastLogTerm", r.LastTerm, "=", termAt(last.Index), last.Term)
 		upToDate = condition{upToDate.text + ", " + length.text, length.holds}
-		label = say.Textf("entry %d %s entry %d", r.LastIndex, relation(r.LastIndex, last.Index),
+		label = fmt.Sprintf("entry %d %s entry %d", r.LastIndex, relation(r.LastIndex, last.Index),
 			last.Index)
 	} else if !upToDate.holds {
 		upToDate = compare("lastLogTerm", r.LastTerm, "≥", termAt(last.Index), last.Term)

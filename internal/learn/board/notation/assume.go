@@ -4,12 +4,12 @@ package notation
 // impossible only because of an assumption.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // chooseTerm uses a term from the prose if the prose calls it current, or if the logs cannot occur
@@ -30,9 +30,9 @@ func (r *Reading) chooseTerm(s *sheet) {
 	if fits && s.term == none && isCurrentOrAssumed && board.FirstTerm(*p) == p.Term() {
 		r.Position, other = p, assumed
 		r.Notes = append(r.Notes,
-			say.Textf("The current term is taken to be %d, from line %d.", m.term, m.line))
+			fmt.Sprintf("The current term is taken to be %d, from line %d.", m.term, m.line))
 	} else if m.line > 0 && contradictsAssumed {
-		r.Notes = append(r.Notes, say.Textf("Line %d mentions term %d, but the answers assume "+
+		r.Notes = append(r.Notes, fmt.Sprintf("Line %d mentions term %d, but the answers assume "+
 			"term %d.", m.line, m.term, assumed))
 	}
 
@@ -41,14 +41,14 @@ func (r *Reading) chooseTerm(s *sheet) {
 	}
 
 	if r.AssumedTerm != 0 {
-		r.Notes = append(r.Notes, say.Textf("The current term is taken to be %d, the first for "+
+		r.Notes = append(r.Notes, fmt.Sprintf("The current term is taken to be %d, the first for "+
 			"which a history was found.", assumed))
 		r.offerTerm(r.OwnTerm(lowest))
 	}
 }
 
 func (r *Reading) offerTerm(term int) {
-	r.offer(say.Textf("Assume term %d", term), "term", strconv.Itoa(term))
+	r.offer(fmt.Sprintf("Assume term %d", term), "term", strconv.Itoa(term))
 }
 
 // Heading returns the heading for a position that is impossible although its logs may occur, and
@@ -60,25 +60,25 @@ func (r *Reading) Heading(a *board.Analysis) string {
 
 	p, size := *r.Position, len(r.Logs)
 	if a.LaterTerm != 0 {
-		return say.Textf("These logs cannot occur in term %d, but can in term %d",
+		return fmt.Sprintf("These logs cannot occur in term %d, but can in term %d",
 			p.OwnTerm(p.Term()), p.OwnTerm(a.LaterTerm))
 	}
 
 	p.Leader = 0
 	if r.Leader != 0 && board.FirstTerm(p) != 0 {
-		return say.Textf("These logs can occur, but %v cannot be the leader of term %d",
+		return fmt.Sprintf("These logs can occur, but %v cannot be the leader of term %d",
 			p.Name(r.Leader), p.OwnTerm(r.Term()))
 	}
 
 	if p.NamedTerm == 0 && board.MayOccurLater(p) {
-		return say.Textf("No history was found with %d servers", size)
+		return fmt.Sprintf("No history was found with %d servers", size)
 	}
 
 	for p.Names = nil; !r.statesSize && len(p.Logs) < board.MaxServers; {
 		p.Logs = append(slices.Clip(p.Logs), "")
 		p.Unknown = append(slices.Clip(p.Unknown), raft.NodeID(len(p.Logs)))
 		if board.FirstTerm(p) != 0 {
-			return say.Textf("These logs can occur with %d servers, but not with %d", len(p.Logs),
+			return fmt.Sprintf("These logs can occur with %d servers, but not with %d", len(p.Logs),
 				size)
 		}
 	}

@@ -4,11 +4,11 @@ package notation
 // they disagree, the text may have been misread, so it gets no verdict.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // checkNames returns an error if a row lacks the kind of name that the other logs have. Such a row
@@ -125,7 +125,7 @@ func (s *sheet) clusterSize() (size int, stated bool, err *Error) {
 		case c.whole && c.n > board.MaxServers:
 			err = tooManyServers(c.line)
 		case c.whole && implied > largest:
-			err = errorAt(c.line, say.Textf("The text states %d servers, but its rows and names "+
+			err = errorAt(c.line, fmt.Sprintf("The text states %d servers, but its rows and names "+
 				"make %d. Keep one row for each server, or correct the number.", c.n, implied))
 		case c.whole && c.n >= implied && c.n < largest:
 			err = errorAt(c.line, unclearSize)
@@ -142,10 +142,10 @@ func (e *Error) withLines(text string, logs []line) *Error {
 	if logs == nil {
 		return e
 	}
-	e.Cause += " " + say.Textf("Logs are read from these lines: %s.", listLines(logs))
+	e.Cause += " " + fmt.Sprintf("Logs are read from these lines: %s.", listLines(logs))
 	for i, line := range strings.Split(markup.Replace(text), "\n") {
 		if hasLine(logs, i+1) {
-			e.excerpt += say.Textf("\n%d | %s", i+1, line)
+			e.excerpt += fmt.Sprintf("\n%d | %s", i+1, line)
 		}
 	}
 	return e

@@ -4,13 +4,13 @@ package notation
 // labels.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 func (r *sheetRow) size() int {
@@ -112,7 +112,7 @@ func (s *sheet) names() (names []string, err *Error) {
 			name += " " + strconv.Itoa(earlier+1)
 		case earlier > 0:
 			return nil, errorAt(row.line,
-				say.Textf("Line %d already has a server of this name.", line)+" "+oneMoment)
+				fmt.Sprintf("Line %d already has a server of this name.", line)+" "+oneMoment)
 		}
 		names, renamed = append(names, name), renamed || name != standard
 	}
@@ -190,8 +190,8 @@ func (s *sheet) position() (p *board.Position, err *Error) {
 	p.Terms = s.termTable()
 	if len(p.Terms) > board.MaxTerm+1 ||
 		len(ends) > board.MaxEntries+1 {
-		return nil, errorAt(line, say.Textf("These logs do not fit into %d entries and %d terms, "+
-			"even with equal entries merged.", board.MaxEntries, board.MaxTerm))
+		return nil, errorAt(line, fmt.Sprintf("These logs do not fit into %d entries and %d "+
+			"terms, even with equal entries merged.", board.MaxEntries, board.MaxTerm))
 	}
 
 	// p.Indexes maps the drawn entries to the indexes in the text. The mapping is needed only if

@@ -1,12 +1,12 @@
 package notation
 
 import (
+	"fmt"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // Text returns a position with one server on each line.
@@ -23,7 +23,7 @@ func Text(p *board.Position) string {
 		lines = append(lines, line)
 	}
 	if p.NamedTerm != 0 {
-		lines = append(lines, say.Textf("term %d", p.NamedTerm))
+		lines = append(lines, fmt.Sprintf("term %d", p.NamedTerm))
 	}
 	return strings.Join(lines, "\n")
 }
@@ -34,15 +34,15 @@ func Query(p *board.Position) string {
 	for _, id := range p.Servers() {
 		logs = append(logs, formatLog(p.Log(id), ","))
 		if p.IsDown(id) {
-			down = append(down, say.Textf("%d", id))
+			down = append(down, fmt.Sprintf("%d", id))
 		}
 	}
 	query := "logs=" + strings.Join(logs, "/")
 	if p.NamedTerm != 0 {
-		query += say.Textf("&term=%d", p.NamedTerm)
+		query += fmt.Sprintf("&term=%d", p.NamedTerm)
 	}
 	if p.Leader != 0 {
-		query += say.Textf("&leader=%d", p.Leader)
+		query += fmt.Sprintf("&leader=%d", p.Leader)
 	}
 	if down != nil {
 		query += "&down=" + strings.Join(down, ",")
@@ -115,7 +115,7 @@ func parseServers(p *board.Position, list string, line int) (ids []raft.NodeID, 
 	for name := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
 		id, _ := strconv.Atoi(strings.TrimPrefix(name, "s"))
 		if id < 1 || id > len(p.Logs) {
-			return nil, errorAt(line, say.Textf("There is no server “%s”.", quote(name)))
+			return nil, errorAt(line, fmt.Sprintf("There is no server “%s”.", quote(name)))
 		}
 		listed[id] = true
 	}

@@ -19,12 +19,12 @@
 package notation
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // maxTextBytes is several times the size of a padded table of the largest position.
@@ -39,14 +39,15 @@ type Error struct {
 }
 
 // Error returns the line and the cause. Any further lines quote the text.
-func (e *Error) Error() string { return say.Textf("Line %d: %s", e.Line, e.Cause) + e.excerpt }
+func (e *Error) Error() string { return fmt.Sprintf("Line %d: %s", e.Line, e.Cause) + e.excerpt }
 
 func errorAt(line int, cause string) *Error { return &Error{Line: line, Cause: cause} }
 
 const listTerms = "Write each log as a list of terms, as in “S1: 1 1 2”."
 
 func notATerm(line int, token string) *Error {
-	return errorAt(line, say.Textf("Expected a term, but found “%s”.", quote(token))+" "+listTerms)
+	return errorAt(line, fmt.Sprintf("Expected a term, but found “%s”.",
+		quote(token))+" "+listTerms)
 }
 
 func missingLog(line int) *Error {
@@ -73,7 +74,7 @@ func Parse(text string) (*board.Position, *Error) {
 func ParseWithNames(text string) (p *board.Position, names []string, err *Error) {
 	if len(text) > maxTextBytes {
 		line := 1 + strings.Count(text[:maxTextBytes], "\n")
-		return nil, nil, errorAt(line, say.Textf("The text is too long: the limit is %d bytes. "+
+		return nil, nil, errorAt(line, fmt.Sprintf("The text is too long: the limit is %d bytes. "+
 			"Keep only the part with the logs.", maxTextBytes))
 	}
 	lines := strings.Split(normalize(text), "\n")
@@ -165,7 +166,7 @@ func cutTerms(p *board.Position, all []row) (rows []row, err *Error) {
 			isOneOf(at(r.tokens, end+1), ",", "|") && isNumber(at(r.tokens, end+2)):
 			return nil, errorAt(r.line, "The current term must be a single number.")
 		case p.NamedTerm != 0 && p.NamedTerm != term:
-			return nil, errorAt(r.line, say.Textf("The current term is already %d, and all "+
+			return nil, errorAt(r.line, fmt.Sprintf("The current term is already %d, and all "+
 				"servers must be in the same term.", p.NamedTerm))
 		}
 
@@ -242,7 +243,7 @@ func checkAgainst(earlier []server, s server) *Error {
 		}
 		if s.name != "" && s.name == other.name {
 			return errorAt(s.line,
-				say.Textf("Line %d already has a server of this name.", other.line))
+				fmt.Sprintf("Line %d already has a server of this name.", other.line))
 		}
 	}
 	return nil

@@ -3,11 +3,11 @@ package notation
 // This file finds the logs in a pasted post, among its prose, headers and borders.
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // post holds the lines of a text by what they are.
@@ -439,7 +439,7 @@ func (l *line) mayBeUnreadableLog(rest words) bool {
 }
 
 func tooManyServers(line int) *Error {
-	return errorAt(line, say.Textf("There can be at most %d servers.", board.MaxServers))
+	return errorAt(line, fmt.Sprintf("There can be at most %d servers.", board.MaxServers))
 }
 
 // mentions reports whether the prose has a word of one list directly before one of another list.

@@ -5,12 +5,12 @@ package notation
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // The values of the directive "read".
@@ -434,16 +434,16 @@ func (r *Reading) chooseSize(s *sheet, stated string, line int) *Error {
 	case size > board.MaxServers:
 		return tooManyServers(line)
 	case size < given:
-		return errorAt(line, say.Textf("The text has more than %d logs.", size))
+		return errorAt(line, fmt.Sprintf("The text has more than %d logs.", size))
 	}
 
 	if size > given && err != nil {
-		r.Notes = append(r.Notes, say.Textf("The cluster is taken to have %d servers.", size))
+		r.Notes = append(r.Notes, fmt.Sprintf("The cluster is taken to have %d servers.", size))
 	}
 	if size > given || assumed > given {
 		for other := given; other <= board.MaxServers; other++ {
 			if other != size && (other == given || other == assumed || other == 5) {
-				label := say.Textf("Assume %d servers", other)
+				label := fmt.Sprintf("Assume %d servers", other)
 				if other == 1 {
 					label = "Assume one server"
 				}

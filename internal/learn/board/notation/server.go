@@ -3,13 +3,13 @@ package notation
 // This file splits a line into servers, and parses the name, roles and log of one server.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 type server struct {
@@ -175,7 +175,7 @@ func parseServer(tokens []string, line int) (server, *Error) {
 		case ended:
 			return s, errorAt(line, "A log cannot have a gap before an entry.")
 		case len(s.log) == board.MaxEntries:
-			return s, errorAt(line, say.Textf("A log can have at most %d entries.",
+			return s, errorAt(line, fmt.Sprintf("A log can have at most %d entries.",
 				board.MaxEntries))
 		default:
 			term, err := parseTerm(token, line)
@@ -210,7 +210,7 @@ func (s *server) takeRole(token string) bool {
 func parseTerm(digits string, line int) (raft.Term, *Error) {
 	term, err := strconv.Atoi(digits)
 	if err != nil || term < 1 || term > board.MaxTerm {
-		return 0, errorAt(line, say.Textf("Terms go from 1 to %d, but this line has “%s”.",
+		return 0, errorAt(line, fmt.Sprintf("Terms go from 1 to %d, but this line has “%s”.",
 			board.MaxTerm, quote(digits)))
 	}
 	return raft.Term(term), nil

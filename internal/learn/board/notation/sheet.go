@@ -3,12 +3,12 @@ package notation
 // This file turns the lines of a post into logs of terms, still in the visitor's own numbers.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/board"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // sheet is a position in the visitor's names and numbers, which may exceed the limits.
@@ -57,7 +57,7 @@ func (p *post) sheet(read string, highestTerm int) (s *sheet, err *Error) {
 		if c.n > board.MaxServers && len(p.logs) < minAssumedServers {
 			return nil, tooManyServers(c.line)
 		} else if c.n > board.MaxServers {
-			s.notes = append(s.notes, say.Textf("The number of servers on line %d is ignored, "+
+			s.notes = append(s.notes, fmt.Sprintf("The number of servers on line %d is ignored, "+
 				"because it is above %d.", c.line, board.MaxServers))
 		}
 	}
@@ -118,7 +118,7 @@ func (p *post) sheet(read string, highestTerm int) (s *sheet, err *Error) {
 	}
 	s.noteLines(p, s.applyRoles(p), remarks)
 	if ellipses != nil {
-		s.notes = append(s.notes, say.Textf("The logs on these lines are taken to end at the "+
+		s.notes = append(s.notes, fmt.Sprintf("The logs on these lines are taken to end at the "+
 			"ellipsis: %s.", listLines(ellipses)))
 	}
 	return s, nil
@@ -142,14 +142,15 @@ func (s *sheet) noteLines(p *post, unused, remarks []line) {
 			s.notes = append(s.notes, text)
 		}
 	}
-	note(p.later != nil, say.Textf("The text shows several moments. Only the first is read, from "+
-		"these lines: %s. To analyse another, delete those before it.", listLines(p.logs)))
+	note(p.later != nil, fmt.Sprintf("The text shows several moments. Only the first is read, "+
+		"from these lines: %s. To analyse another, delete those before it.", listLines(p.logs)))
 	note(p.prose != nil && p.later == nil,
-		say.Textf("Logs are read from these lines: %s.", listLines(p.logs)))
+		fmt.Sprintf("Logs are read from these lines: %s.", listLines(p.logs)))
 	note(p.prose != nil && len(facts) > 0,
-		say.Textf("Indexes, roles or the term are read from these lines: %s.", listLines(facts)))
-	note(skipped != nil, say.Textf("These lines are not read as logs: %s.", listLines(skipped)))
-	note(remarks != nil, say.Textf("Remarks on these lines are not read: %s.", listLines(remarks)))
+		fmt.Sprintf("Indexes, roles or the term are read from these lines: %s.", listLines(facts)))
+	note(skipped != nil, fmt.Sprintf("These lines are not read as logs: %s.", listLines(skipped)))
+	note(remarks != nil, fmt.Sprintf("Remarks on these lines are not read: %s.",
+		listLines(remarks)))
 }
 
 func hasLine(lines []line, number int) bool {
@@ -262,7 +263,7 @@ func (s *sheet) readRow(l *line, header words, commands map[[2]int]string) (shee
 			l.entries[1].column-l.entries[0].column+1: // several moments side by side
 			return row, errorAt(l.number, oneMoment)
 		case e.command != "" && commands[key] != "" && commands[key] != e.command:
-			return row, errorAt(l.number, say.Textf("Two entries of term %d have the same index "+
+			return row, errorAt(l.number, fmt.Sprintf("Two entries of term %d have the same index "+
 				"but different commands, which cannot occur.", e.term))
 		default:
 			row.terms, commands[key] = append(row.terms, e.term), e.command
@@ -305,7 +306,7 @@ func (s *sheet) applyRoles(p *post) (unused []line) {
 
 	leads := func(l *line) bool {
 		if l.leader && !l.former && l.term != none && l.term != s.term {
-			s.notes = append(s.notes, say.Textf("The leader of term %d counts as a follower, "+
+			s.notes = append(s.notes, fmt.Sprintf("The leader of term %d counts as a follower, "+
 				"because there is a later term.", l.term))
 		}
 		return l.leader && !l.former && (l.term == none || l.term == s.term)

@@ -3,12 +3,12 @@ package replay
 // This file describes what happened in a term. The captions come from the observed state.
 
 import (
+	"fmt"
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 )
 
 // serverState is what a caption compares before and after a term.
@@ -35,16 +35,16 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 	term := d.labels.OwnTerm(r.Term)
 	first, last := d.labels.FirstIndex(len(before[r.Leader-1].log)+1), d.labels.LastIndex(len(own))
 
-	sentences := []string{say.Textf("%v still leads term %d.", leader, term)}
+	sentences := []string{fmt.Sprintf("%v still leads term %d.", leader, term)}
 	if elected {
-		sentences[0] = say.Textf("%v wins term %d.", leader, term)
+		sentences[0] = fmt.Sprintf("%v wins term %d.", leader, term)
 	}
 	if first == last {
-		sentences = append(sentences, say.Textf("It appends entry %d.", first))
+		sentences = append(sentences, fmt.Sprintf("It appends entry %d.", first))
 	} else if first+1 == last {
-		sentences = append(sentences, say.Textf("It appends entries %d and %d.", first, last))
+		sentences = append(sentences, fmt.Sprintf("It appends entries %d and %d.", first, last))
 	} else if first < last {
-		sentences = append(sentences, say.Textf("It appends entries %d to %d.", first, last))
+		sentences = append(sentences, fmt.Sprintf("It appends entries %d to %d.", first, last))
 	}
 
 	var whole, part, crashed []raft.NodeID
@@ -67,18 +67,19 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 
 	switch {
 	case whole != nil && part != nil:
-		sentences = append(sentences, say.Textf("It copies its log to %s, and a part of it to %s.",
+		sentences = append(sentences, fmt.Sprintf(
+			"It copies its log to %s, and a part of it to %s.",
 			d.labels.NameList(whole), d.labels.NameList(part)))
 	case whole != nil:
-		sentences = append(sentences, say.Textf("It copies its log to %s.",
+		sentences = append(sentences, fmt.Sprintf("It copies its log to %s.",
 			d.labels.NameList(whole)))
 	case part != nil:
-		sentences = append(sentences, say.Textf("It copies a part of its log to %s.",
+		sentences = append(sentences, fmt.Sprintf("It copies a part of its log to %s.",
 			d.labels.NameList(part)))
 	}
 
 	if d.cutOff != nil {
-		sentences = append(sentences, say.Textf("A partition separates it from %s.",
+		sentences = append(sentences, fmt.Sprintf("A partition separates it from %s.",
 			d.labels.NameList(facts.Select(d.servers, d.isCutOff))))
 	}
 	if crashed != nil {
@@ -90,14 +91,14 @@ func (d *director) captionRound(start raft.Time, r board.Round, elected bool,
 
 func (d *director) describeCrashes(ids []raft.NodeID) string {
 	if len(ids) == 1 {
-		return say.Textf("%v crashes and stays down.", d.labels.Name(ids[0]))
+		return fmt.Sprintf("%v crashes and stays down.", d.labels.Name(ids[0]))
 	}
-	return say.Textf("%s crash and stay down.", d.labels.NameList(ids))
+	return fmt.Sprintf("%s crash and stay down.", d.labels.NameList(ids))
 }
 
 func (d *director) describeRestarts(ids []raft.NodeID) string {
 	if len(ids) == 1 {
-		return say.Textf("%v comes back.", d.labels.Name(ids[0]))
+		return fmt.Sprintf("%v comes back.", d.labels.Name(ids[0]))
 	}
-	return say.Textf("%s come back.", d.labels.NameList(ids))
+	return fmt.Sprintf("%s come back.", d.labels.NameList(ids))
 }

@@ -3,6 +3,7 @@ package replay
 // This file drives the simulator, and observes its state.
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
@@ -12,7 +13,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -72,7 +72,7 @@ func newDirector(p *board.Position) (*director, error) {
 
 func (d *director) fail(detail string) {
 	if d.err == nil {
-		d.err = userError(say.Textf("The simulator did not follow the plan: %s", detail))
+		d.err = userError(fmt.Sprintf("The simulator did not follow the plan: %s", detail))
 	}
 }
 

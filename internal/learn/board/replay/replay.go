@@ -3,12 +3,12 @@
 package replay
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -59,7 +59,7 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 		return u.Index == index && u.Term == term && u.Erasure != nil
 	})
 	if k < 0 {
-		return nil, userError(say.Textf("These logs have no entry %d of term %d that can be "+
+		return nil, userError(fmt.Sprintf("These logs have no entry %d of term %d that can be "+
 			"erased.", index, term))
 	}
 
@@ -87,9 +87,9 @@ func Erasure(p *board.Position, a *board.Analysis, index raft.Index, term raft.T
 	d.verify(logs)
 
 	span, ownTerm := p.Span(index, index), p.OwnTerm(term)
-	text := say.Textf("No server has entry %s of term %d any more.", span, ownTerm)
+	text := fmt.Sprintf("No server has entry %s of term %d any more.", span, ownTerm)
 	if len(p.Gone) > 0 {
-		text = say.Textf("No remaining server has entry %s of term %d.", span, ownTerm)
+		text = fmt.Sprintf("No remaining server has entry %s of term %d.", span, ownTerm)
 	}
 	d.caption(d.cluster.Now(), "", text)
 	return d.finish(run)
@@ -165,10 +165,10 @@ func (d *director) reachTerm(p *board.Position) {
 	id := facts.Select(slices.Concat(p.Down, d.servers),
 		func(id raft.NodeID) bool { return id != d.leader() })[0]
 	d.campaign(id, p.Term())
-	text := say.Textf("%v campaigns in term %d, but crashes before it is elected.",
+	text := fmt.Sprintf("%v campaigns in term %d, but crashes before it is elected.",
 		d.labels.Name(id), p.OwnTerm(p.Term()))
 	if !p.IsDown(id) {
-		text += " " + say.Textf("It restarts as a follower.")
+		text += " " + fmt.Sprintf("It restarts as a follower.")
 	}
 	d.caption(d.cluster.Now(), id.String(), text)
 	d.run(candidateTimeout)

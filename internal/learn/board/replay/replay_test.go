@@ -2,6 +2,7 @@ package replay
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"math/rand/v2"
 	"slices"
@@ -16,7 +17,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -70,9 +70,9 @@ func checkCaption(t *testing.T, name string, run *Run, ev *trace.Event) {
 		}
 	case trace.Decided:
 		if body.Note.Kind == raft.NoteBecameLeader {
-			want = []string{say.Textf("%v wins term %d.", ev.ID.Node, body.Note.Term)}
+			want = []string{fmt.Sprintf("%v wins term %d.", ev.ID.Node, body.Note.Term)}
 		} else if body.Note.Kind == raft.NoteBecameCandidate {
-			want = []string{ev.ID.Node.String(), say.Textf("term %d", body.Note.Term)}
+			want = []string{ev.ID.Node.String(), fmt.Sprintf("term %d", body.Note.Term)}
 		}
 	}
 	for _, words := range want {
@@ -230,7 +230,7 @@ func TestPlayingOn(t *testing.T) {
 		r := rand.New(rand.NewPCG(seed, 0))
 		start := all[r.IntN(len(all))]
 		a, run := checkHistory(t, start)
-		v := open(t, say.Textf("seed %d", seed), run.URI)
+		v := open(t, fmt.Sprintf("seed %d", seed), run.URI)
 		v.runTo(run.Position)
 		for range 10 + r.IntN(30) {
 			v.do(randomCommand(r, len(start.Logs)), raft.Time(5+r.IntN(60))*raft.Millisecond)
@@ -271,7 +271,7 @@ func checkExplanations(t *testing.T, v *viewer) {
 		t.Errorf("%s: %s", v.name, text)
 	}
 	_, why := world.Explain(&v.state, world.AskCommit, uint64(leader.Last.Index))
-	if !strings.HasSuffix(why[0].Text, say.Textf("only together with an entry from term %d.", leader.Term)) {
+	if !strings.HasSuffix(why[0].Text, fmt.Sprintf("only together with an entry from term %d.", leader.Term)) {
 		t.Errorf("%s: %v", v.name, why)
 	}
 }

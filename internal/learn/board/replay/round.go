@@ -3,13 +3,13 @@ package replay
 // This file plays one term: the election, the writes, and the faults that the term needs.
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/say"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -58,7 +58,7 @@ func (d *director) campaign(id raft.NodeID, term raft.Term) {
 	}
 	d.heal()
 	for next := d.state.Node(id).Term + 1; next < term; next++ {
-		d.caption(d.cluster.Now(), id.String(), say.Textf("%v campaigns in term %d, but times "+
+		d.caption(d.cluster.Now(), id.String(), fmt.Sprintf("%v campaigns in term %d, but times "+
 			"out before it is elected.", d.labels.Name(id), d.labels.OwnTerm(next)))
 		d.command(trace.CommandCampaign, id)
 		if len(d.servers) > 1 {
@@ -73,7 +73,7 @@ func (d *director) campaign(id raft.NodeID, term raft.Term) {
 // depose ends a server's leadership by restarting it.
 func (d *director) depose(id raft.NodeID) {
 	d.caption(d.cluster.Now(), id.String(),
-		say.Textf("%v crashes and restarts, so it no longer leads.", d.labels.Name(id)))
+		fmt.Sprintf("%v crashes and restarts, so it no longer leads.", d.labels.Name(id)))
 	d.command(trace.CommandKill, id)
 	d.run(downtime)
 	d.command(trace.CommandRestart, id)

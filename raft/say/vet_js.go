@@ -1,5 +1,0 @@
-package say
-
-func vetAsSprintf(string, ...any) {}
-
-func vetAsErrorf(string, ...any) {}
