@@ -139,7 +139,7 @@
 //     their entries in batches. With three voters, a follower that rejects the pre-vote of a server
 //     with a shorter log also campaigns early, but never before ElectionMin.
 //   - Quiescence (QuiesceAfter), quiesce.go: an idle group stops its heartbeats and election
-//     timers. rest.go has the deprecated interface with which the host used to do that.
+//     timers.
 //   - Slower idle heartbeats (RestBeat), replication.go: an older alternative to quiescence.
 //   - Bodies on disk (KeepBytes), memory.go and bare.go: the bodies of old applied entries are
 //     evicted from memory, and the host reads them from the store when they must be sent.

@@ -355,9 +355,6 @@ func disordered(t *testing.T, seed uint64, look func(*rig)) *rig {
 		if m := r.m(id); chance.Below(10) == 0 {
 			m.node = m.node.Clone()
 		}
-		if m := r.m(id); m.node.MayRest() {
-			m.node.Rested(raft.Time(chance.Below(50)) * ms)
-		}
 		look(r)
 	}
 	return r

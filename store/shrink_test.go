@@ -72,3 +72,11 @@ func TestShrinkFreesSpaceAndSurvivesPowerFailures(t *testing.T) {
 		}
 	}
 }
+
+func do(t *testing.T, f *store.File, m *storetest.Model, s storetest.Step) {
+	t.Helper()
+	if err := s.Do(f); err != nil {
+		t.Fatal(err)
+	}
+	m.Apply(&s)
+}

@@ -43,7 +43,6 @@ type snapshots struct {
 
 	saving chanlock.Mutex // one own snapshot at a time
 	yields atomic.Bool    // the log needs the room that an own snapshot is about to take
-	thrift atomic.Bool    // only the newest one is kept, see File.Thrift
 	coming []*incoming    // oldest first; the writer's alone
 	files  int            // how many incoming ones there were, to name the next
 
@@ -148,9 +147,6 @@ func (s *snapshots) adopt(ref raft.SnapshotRef) error {
 	retain(s.watch, s.fs, s.path(ref))
 	var gone []raft.SnapshotRef
 	s.list, gone = keepNewest(s.list, ref)
-	if k := len(s.list) - 1; s.thrift.Load() && k > 0 {
-		s.list, gone = s.list[k:], append(gone, s.list[:k]...)
-	}
 	return s.remove(gone, ref)
 }
 

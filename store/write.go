@@ -42,8 +42,7 @@ func (f *File) write(ws []raft.Write) error {
 	}
 	// A leader's snapshot replaces the log, whose last segment can be removed only if it ends here.
 	replaced := len(finished) > 0 && f.end > f.opt.Ahead
-	rotate := replaced || f.end >= f.opt.SegmentSize ||
-		(f.end >= thriftySegment && f.mayRotateEarly())
+	rotate := replaced || f.end >= f.opt.SegmentSize
 	if rotate && !f.mustStayInSegment() {
 		if err := f.begin(f.segs[len(f.segs)-1].id+1, false); err != nil {
 			return err

@@ -48,14 +48,6 @@ func (f *FS) Open(name string) (store.Handle, error) {
 	return &handle{f, n, name}, nil
 }
 
-// OpenDirect opens a file like Open, and returns a block size of 64 bytes.
-//
-// Deprecated: The store does not use direct I/O. Use Open.
-func (f *FS) OpenDirect(name string) (store.Handle, int, error) {
-	h, err := f.Open(name)
-	return h, 64, err
-}
-
 // Rename implements store.FS.
 func (f *FS) Rename(from, to string) error {
 	f.mu.Lock()
