@@ -10,7 +10,6 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 )
@@ -94,8 +93,6 @@ func (b *binary) archive() ([]file, error) {
 	sources := []source{
 		{b.program, program, 0o755},
 		{filesDir + "README.txt", "README.txt", 0o644},
-		{"CHANGELOG.md", "CHANGELOG.md", 0o644},
-		{"LICENSE", "LICENSE", 0o644},
 		{"static/licenses.txt", "LICENSES.txt", 0o644},
 	}
 	if b.os == "linux" {
@@ -109,18 +106,10 @@ func (b *binary) archive() ([]file, error) {
 
 	if b.os == "linux" {
 		files = append(files, file{name: "container/data/", mode: 0o755})
-		deploy, err := readTree("scripts/deploy")
-		if err != nil {
-			return nil, err
-		}
-		deploy = slices.DeleteFunc(deploy, func(f file) bool {
-			return strings.HasSuffix(f.name, ".go") || strings.Contains(f.name, "_test.")
-		})
-		files = append(files, withPrefix("deploy", deploy)...)
 	}
 
-	docs, err := readTree("docs")
-	return append(files, withPrefix("docs", docs)...), err
+	docs, err := manual("docs")
+	return append(files, docs...), err
 }
 
 // writeTar writes a tar archive in which all files are owned by root and have the modification time

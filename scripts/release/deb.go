@@ -5,11 +5,13 @@ import (
 	"crypto/md5"
 	"fmt"
 	"io"
-	"slices"
 	"strconv"
 	"strings"
 	"time"
 )
+
+// docDir is where the Debian package installs the manual.
+const docDir = "usr/share/doc/raftarium"
 
 // debianVersion converts a semantic version to a Debian version. The first hyphen becomes "~", so
 // that dpkg sorts a pre-release before the release.
@@ -28,38 +30,13 @@ func (b *binary) installed() ([]file, error) {
 		source{"scripts/deploy/systemd/raftarium.service",
 			"usr/lib/systemd/system/raftarium.service", 0o644},
 		source{filesDir + "raftarium.conf", "usr/share/raftarium/raftarium.conf", 0o644},
-		source{"static/licenses.txt", "usr/share/doc/raftarium/copyright", 0o644},
+		source{"static/licenses.txt", docDir + "/copyright", 0o644},
 	)
 	if err != nil {
 		return nil, err
 	}
-	docs, err := flatManual()
-	return append(files, withPrefix("usr/share/doc/raftarium", docs)...), err
-}
-
-// flatManual returns the manual and the changelog as the contents of one directory, with the links
-// between them adjusted. In the repository, the changelog is one level above the manual.
-func flatManual() ([]file, error) {
-	docs, err := readTree("docs")
-	if err != nil {
-		return nil, err
-	}
-	// Only the README shows the pictures, and the package does not include it.
-	docs = slices.DeleteFunc(docs, func(f file) bool {
-		return strings.HasPrefix(f.name, "pictures/")
-	})
-
-	changelog, err := read(source{"CHANGELOG.md", "CHANGELOG.md", 0o644})
-	if err != nil {
-		return nil, err
-	}
-	docs = append(docs, changelog...)
-
-	relink := strings.NewReplacer("](../CHANGELOG.md", "](CHANGELOG.md", "](docs/", "](")
-	for i := range docs {
-		docs[i].body = []byte(relink.Replace(string(docs[i].body)))
-	}
-	return docs, nil
+	docs, err := manual(".")
+	return append(files, withPrefix(docDir, docs)...), err
 }
 
 // control returns the package's control files: its description, checksums and maintainer scripts.

@@ -205,16 +205,16 @@ func TestPackageLists(t *testing.T) {
 	}
 	var names []string
 	for _, f := range withFolders(installed) {
-		if !strings.HasSuffix(f.name, ".md") {
+		// TestTheShippedLinksAndPicturesLead checks the manual.
+		isManual := strings.HasPrefix(f.name, docDir+"/") && f.name != docDir+"/copyright"
+		if !isManual {
 			names = append(names, f.name)
 		}
 	}
 	want := []string{"usr/", "usr/bin/", "usr/bin/raftarium", "usr/lib/", "usr/lib/systemd/",
 		"usr/lib/systemd/system/", "usr/lib/systemd/system/raftarium.service", "usr/share/",
 		"usr/share/raftarium/", "usr/share/raftarium/raftarium.conf", "usr/share/doc/",
-		"usr/share/doc/raftarium/", "usr/share/doc/raftarium/copyright",
-		"usr/share/doc/raftarium/examples/", "usr/share/doc/raftarium/examples/grade-job.yaml",
-		"usr/share/doc/raftarium/examples/grade-workflow.yaml"}
+		"usr/share/doc/raftarium/copyright"}
 	if !slices.Equal(names, want) {
 		t.Errorf("the package installs\n%q, not\n%q", names, want)
 	}
