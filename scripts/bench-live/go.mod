@@ -13,7 +13,7 @@ require (
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
 	github.com/hashicorp/raft-wal v0.4.2
-	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
+	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
 	github.com/raftarium/raftarium/server/example v0.0.0
 	go.etcd.io/bbolt v1.5.1
 	go.etcd.io/etcd/client/v3 v3.7.5

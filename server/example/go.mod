@@ -6,7 +6,7 @@ replace github.com/raftarium/raftarium => ../..
 
 require (
 	github.com/google/uuid v1.6.0
-	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
+	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
 	go.etcd.io/bbolt v1.5.1
 )
 

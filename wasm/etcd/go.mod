@@ -14,7 +14,7 @@ replace (
 )
 
 require (
-	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
+	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
 	github.com/raftarium/raftarium/server/engine/etcd v0.0.0-00010101000000-000000000000
 )
 

@@ -7,7 +7,7 @@ go 1.27.0
 replace github.com/raftarium/raftarium => ../../..
 
 require (
-	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
+	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
 	go.etcd.io/raft/v3 v3.7.0
 )
 

@@ -13,7 +13,7 @@ require (
 	github.com/hashicorp/go-hclog v1.6.3
 	github.com/hashicorp/raft v1.7.3
 	github.com/hashicorp/raft-boltdb/v2 v2.3.1
-	github.com/raftarium/raftarium v0.0.0-20261225055621-ce079340d2cc
+	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
 	github.com/raftarium/raftarium/server/adapter/etcdraft v0.0.0-00010101000000-000000000000
 	github.com/raftarium/raftarium/server/adapter/hashicorpraft v0.0.0-00010101000000-000000000000
 	go.etcd.io/raft/v3 v3.7.0
