@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"go.yaml.in/yaml/v2"
+	"go.yaml.in/yaml/v4"
 
 	"github.com/raftarium/raftarium/internal/testenv"
 )
@@ -127,14 +127,14 @@ func TestKubectlKnowsEachField(t *testing.T) {
 // reportDropped fails the test for each field that is in written but missing from known.
 func reportDropped(t *testing.T, path string, written, known any) {
 	switch w := written.(type) {
-	case map[any]any:
+	case map[string]any:
 		k, _ := known.(map[string]any)
 		for name, value := range w {
-			if _, ok := k[fmt.Sprint(name)]; !ok && value != false {
+			if _, ok := k[name]; !ok && value != false {
 				t.Errorf("%s has no field %v", path, name)
 				continue
 			}
-			reportDropped(t, fmt.Sprint(path, ".", name), value, k[fmt.Sprint(name)])
+			reportDropped(t, path+"."+name, value, k[name])
 		}
 	case []any:
 		k, _ := known.([]any)

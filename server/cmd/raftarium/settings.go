@@ -118,16 +118,6 @@ func (s setting) valuesFor(f *pflag.Flag) []string {
 	return []string{s.String()}
 }
 
-// UnmarshalYAML implements yaml.Unmarshaler.
-func (s *setting) UnmarshalYAML(read func(any) error) error {
-	var list []string
-	if read(&list) == nil {
-		*s = setting(strings.Join(list, itemSeparator))
-		return nil
-	}
-	return read((*string)(s))
-}
-
 // applySettingsFile sets the flags in unset from a YAML file with lines such as 'log-level: debug'.
 // Settings that belong to other commands are ignored; unknown names are errors.
 func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.Flag) error {

@@ -7,9 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
+	"strings"
 
-	"go.yaml.in/yaml/v2"
+	"go.yaml.in/yaml/v4"
 )
 
 // parseSettings returns the settings in the text of the file at path.
@@ -18,61 +18,58 @@ func parseSettings(path string, text []byte) (map[string]setting, error) {
 		return nil, err
 	}
 
+	// The defaults of v3 print errors as "line 2: ...", without the names of the parser's stages.
+	loader, err := yaml.NewLoader(bytes.NewReader(text), yaml.WithV3Defaults())
+	if err != nil {
+		return nil, err
+	}
+
 	// Empty documents may come before or after the one with the settings.
-	decoder := yaml.NewDecoder(bytes.NewReader(text))
-	decoder.SetStrict(true)
-	line := secondDocument(text)
 	var settings map[string]setting
 	for {
-		var document map[string]setting
-		err := decoder.Decode(&document)
+		var document yaml.Node
+		err := loader.Load(&document)
 		if errors.Is(err, io.EOF) {
 			return settings, nil
 		}
-
-		hasMore := len(settings) > 0 && (err != nil || len(document) > 0)
-		if hasMore && line > 0 {
-			return nil, fmt.Errorf("--config %s: line %d starts a second YAML document, but a "+
-				"settings file has only one: remove that line, or split the file", path, line)
+		if err != nil {
+			return nil, settingsSyntaxError(path, err)
 		}
 
-		switch {
+		var values map[string]setting
+		err = document.Load(&values)
+		switch isEmpty := err == nil && len(values) == 0; {
+		case isEmpty:
+		case settings != nil:
+			return nil, fmt.Errorf("--config %s: line %d starts a second YAML document, but a "+
+				"settings file has only one: remove the --- or ... between them, or split the file",
+				path, document.Line)
 		case err != nil:
-			return nil, fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w",
-				path, err)
-		case hasMore: // its marker follows one of YAML's Unicode line breaks
-			return nil, fmt.Errorf("--config %s has a second YAML document: remove the --- "+
-				"before it, or split the file", path)
-		case len(document) > 0:
-			settings = document
+			return nil, settingsSyntaxError(path, err)
+		default:
+			settings = values
 		}
 	}
 }
 
-// documentMarker matches the "---" that starts a YAML document, and the "..." that ends one. Either
-// is a marker wherever it starts a line, even within a multi-line value.
-var documentMarker = regexp.MustCompile(`^(---|\.\.\.)(\s|$)`)
+func settingsSyntaxError(path string, err error) error {
+	return fmt.Errorf("--config %s: it must have lines such as 'log-level: debug': %w", path, err)
+}
 
-// secondDocument returns the line number of the marker between two documents that are not empty, or
-// 0 if there is none. The YAML parser does not report where a document starts.
-func secondDocument(text []byte) (markerLine int) {
-	number, hasSettings := 0, false
-	for line := range bytes.Lines(text) {
-		number++
-		marker := documentMarker.Find(line)
-		if marker != nil && hasSettings {
-			markerLine = number
-		}
-
-		rest := bytes.TrimSpace(line[len(marker):])
-		isCommentOrDirective := bytes.HasPrefix(rest, []byte("#")) || line[0] == '%'
-		if len(rest) == 0 || isCommentOrDirective {
-			continue
-		}
-		if markerLine > 0 {
-			return markerLine
-		}
-		hasSettings = true
+// UnmarshalYAML implements yaml.Unmarshaler. It keeps the text of each value, so that the flag
+// decides what "no" or "007" means.
+func (s *setting) UnmarshalYAML(node *yaml.Node) error {
+	if node.Kind != yaml.SequenceNode {
+		return node.Load((*string)(s))
 	}
-	return 0
+
+	// Loading the whole list into a []string would silently drop its empty items.
+	items := make([]string, len(node.Content))
+	for i, item := range node.Content {
+		if err := item.Load(&items[i]); err != nil {
+			return err
+		}
+	}
+	*s = setting(strings.Join(items, itemSeparator))
+	return nil
 }
