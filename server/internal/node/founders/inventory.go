@@ -102,7 +102,7 @@ func (g *Gate) isConfirmedNew() bool {
 func (g *Gate) describeUnproven() string {
 	cause, where := "the group has had data", "the server that has it"
 	if !slices.Contains(g.first.Record.Groups, g.settings.Name) {
-		cause = "an earlier release may have left data of it on a removed server"
+		cause = "a removed server may have data of it"
 		where = "that server"
 		if removed := without(g.InitialVoters(), g.first.Record.Members...); len(removed) > 0 {
 			where += " (possibly " + humanize.List(removed) + ")"
