@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the named parts of 'make check' in the given order, or all of them, until one fails. Start it
-# through make, which sets the build flags. docs/testing.md describes the parts.
+# through make, which sets the build flags. TESTING.md describes the parts.
 # A check that is skipped because the machine lacks something is a failure, unless ALLOW_SKIPS=1.
 #
 # usage: make check [PARTS="PART..."]

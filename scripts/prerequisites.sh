@@ -131,6 +131,6 @@ wanted=$(missing ${required[*]-})
 if [ -n "$wanted" ]; then
 	echo "missing or too old, but required: ${wanted% }." >&2
 	advise $wanted >&2
-	echo "internal/testenv/README.md lists the versions. docs/testing.md says how to test without these programs." >&2
+	echo "internal/testenv/README.md lists the versions. TESTING.md says how to test without these programs." >&2
 	exit 1
 fi

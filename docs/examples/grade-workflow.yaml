@@ -11,12 +11,12 @@ jobs:
         student: [s01, s02, s03]
         shard: [0, 1]
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v6
       - uses: actions/setup-go@v6
         with: {go-version: stable, cache: false}
       - run: go install -C raftarium ./server/cmd/raftarium
       - run: raftarium lab --seeds 2000 --shard ${{ matrix.shard }}/2 --junit lab.xml class/${{ matrix.student }}
-      - uses: actions/upload-artifact@v6
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: lab-${{ matrix.student }}-${{ matrix.shard }}

@@ -13,78 +13,36 @@ import (
 
 // This file keeps the lab from blaming a program for an assumption that does not hold.
 //
-// The lists below also cover the assumptions that unsupported.go and the packages runner/mit and
-// dialect verify. "Status 1" is the exit status for a program that cannot be tested.
+// docs/lab.md#what-the-lab-assumes lists the assumptions, and what happens if one does not hold.
+// This file, unsupported.go and the packages runner/mit and dialect verify them as follows.
 //
-// Assumptions about an MIT program:
+// In an MIT program:
 //
-//   - Make takes peers, an ID, a persister and an apply channel. Verified: By type, in any order.
-//     Otherwise: Status 1. Further parameters get zero values; a crash or a lack of progress then
-//     gives status 1 instead of a verdict.
-//   - GetState and Start have the course's signatures. Verified: By type. Any integer type is
-//     accepted. Otherwise: Status 1.
-//   - Commands may be integers. Verified: By the type of Start, and by failed type assertions.
-//     Otherwise: Status 1.
-//   - ApplyMsg has Command, and CommandIndex or Index. Verified: By type. CommandValid is optional.
-//     The channel may carry pointers or batches. Otherwise: Status 1.
-//   - The persister holds the Raft state and a snapshot in memory. Verified: By its fields, or by
-//     saving test data and finding it. Otherwise: No restarts and no snapshots.
-//   - The server has Snapshot(int, []byte), and persists the bytes unchanged. Verified: By type,
-//     and in the trial run. Otherwise: No snapshots, or a verdict if the checkout's tester decodes
-//     the saved bytes.
-//   - Snapshots reach the service with SnapshotValid. Verified: By type. Otherwise: The service
-//     loads a snapshot from any field, such as with UseSnapshot, or from the persister. If that
-//     fails in the trial run, no snapshots.
-//   - The service calls CondInstallSnapshot if it exists. Verified: By who calls it in the
-//     checkout. Otherwise: It is not called if Raft calls it itself, or if the tester does not and
-//     Raft has already saved the snapshot.
-//   - No command follows a snapshot that covers it. Verified: By the checkout's tester, which
-//     requires this since 2022. Otherwise: Such commands are ignored.
-//   - Handlers follow the rules of labrpc: no results, and the server's type as the service name.
-//     Verified: By the checkout's labrpc and tester. Otherwise: Any name and result is accepted. A
-//     handler on another type gives status 1.
+//   - The signatures of Make, GetState, Start and Snapshot, and the fields of ApplyMsg, are checked
+//     by type. A failed type assertion shows that commands cannot be integers.
+//   - The persister is recognised by its fields, or by saving test data and finding it.
+//   - The checkout's own labrpc and tester decide whether CondInstallSnapshot is called, whether a
+//     command may follow a snapshot that covers it, and whether handlers must have no results and
+//     the server's type as their service name.
 //
-// Assumptions about any program:
+// In any program:
 //
-//   - A request's name or fields tell its kind. Verified: It must have a term. A vague name needs
-//     all typical fields. Otherwise: The lab assumes that it may have carried any entries.
-//   - A leader shows itself by appends, or in GetState. Verified: An append is recognised, or there
-//     is no unknown message. Otherwise: Leaders and progress are not checked.
-//   - Pre-votes can be told from votes. Verified: No unknown flag or mode varies among the vote
-//     requests. Otherwise: Votes are not checked.
-//   - The previous index of an append precedes its entries. Verified: Each write must keep one
-//     index. A vaguely named field must also count the entries. Otherwise: Logs and commits are not
-//     checked.
-//   - Terms and indexes start at known numbers. Verified: Measured for appends, commit indexes and
-//     vote requests separately. Otherwise: The field is not used.
-//   - One field of a reply means yes. Verified: By replies that must be acceptances or rejections.
-//     Otherwise: A second field may overrule it. A combination that the trial run did not show
-//     counts as neither yes nor no.
-//   - An entry shows the written value. Verified: By finding the values. Otherwise: Applies and
-//     client responses are not matched with entries.
-//   - A Go program needs no files and no network. Verified: By the error with which it fails in the
-//     trial run, and by what the sandbox denied just before any crash. Otherwise: Status 1.
+//   - A request with a vague name must have all typical fields of its kind. A vaguely named
+//     previous index must also count the entries, and each write must keep one index.
+//   - Leaders count as recognisable if an append is recognised, or if there is no unknown message.
+//     Pre-votes do if no unknown flag or mode varies among the vote requests.
+//   - The first term and index are measured separately for appends, commit indexes and vote
+//     requests.
+//   - The field that means success is found in replies that must be acceptances or rejections.
+//   - A need for files or the network shows in the error with which the trial run fails, or in what
+//     the sandbox denied just before a crash.
 //
-// Assumptions about a Maelstrom program:
+// In a Maelstrom program:
 //
-//   - It starts, and accepts init. Verified: In the trial run. Otherwise: Status 1, with its output
-//     or its stack trace.
-//   - It uses none of Maelstrom's services, such as lin-kv. Verified: By the destination of every
-//     message. Otherwise: Status 1.
-//   - It takes the names of its peers from node_ids. Verified: By the destination of every message.
-//     Otherwise: The message is dropped. A lack of progress then means status 1 instead of a
-//     verdict.
-//   - It serves the lin-kv workload. Verified: A write must get write_ok, cas_ok, or an error other
-//     than 10 and 12. Otherwise: A lack of progress means status 1 instead of a verdict.
-//   - An error means that a request had no effect. Verified: The code must be one that Maelstrom
-//     defines as definite. Otherwise: The outcome counts as unknown. So does a read_ok without
-//     value.
-//   - in_reply_to identifies one request. Verified: IDs may be strings or numbers of any length.
-//     The value 0 is ignored in a request. Otherwise: If an ID is reused, a reply belongs to the
-//     request that has just arrived. Without one, a broken rule means status 1 instead of a
-//     verdict.
-//   - It saves a string to disk, or nothing. Verified: By every message to disk. Otherwise: Status
-//     1.
+//   - The destination of every message shows whether it uses a service or an unknown peer.
+//   - It serves lin-kv if a write gets write_ok, cas_ok, or an error other than 10 and 12.
+//   - Message IDs may be strings or numbers of any length. An in_reply_to of 0 in a request is
+//     ignored.
 //
 // The lab does not assume that applied indexes start at 1 or equal the indexes in messages, that
 // no-op entries are applied or hidden, or that GetState takes a lock. It never calls Kill, because

@@ -3,8 +3,7 @@
 //
 // The lab runs the program in the simulator (raft/sim) in place of our Raft core, injects faults,
 // and checks the program's messages. It shrinks a run that violates a rule, and explains the run
-// with the source lines that made the wrong decision. README.md has the details of its behaviour
-// that the manual leaves out.
+// with the source lines that made the wrong decision. docs/lab.md describes its behaviour.
 //
 // # Reading order
 //

@@ -67,16 +67,6 @@
 // proves that the logs can occur, and links, rewinding and the checks work on it unchanged. Its
 // leaders append no entry of their own, as in the paper's Figure 7.
 //
-// # Where the board shows the simulation's numbers
-//
 // The board uses the visitor's names, indexes and terms, but the simulation numbers all three from
-// 1.
-//
-//   - After "Play from here", or any other change to the run, the board's card lists how the two
-//     numberings differ.
-//   - During "Watch how", the side panels use the visitor's names. They are hidden if the indexes
-//     or terms differ.
-//   - Inspect uses the visitor's names, and the card lists the other differences.
-//   - Explore, after the visitor has left the board, uses the simulation's numbers and lists no
-//     differences. A link's parameters "inspect" and "watch" also use the simulation's numbers.
+// 1. docs/analysis-board.md#names-and-numbers says where each numbering is shown.
 package learn

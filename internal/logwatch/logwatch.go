@@ -7,27 +7,10 @@
 // Each store.File owns a Watch, and notifies it of its segments. The Watch is inactive until a
 // server calls Start, so a store that a program has opened itself is not affected.
 //
-// # What a server does after the deletion
-//
-//   - It appends writes and votes to the deleted segment, and starts a new one only at 3 GiB. If
-//     the directory is missing then, the server stops.
-//   - If it cannot create a snapshot, it logs a warning and retries. The log is then not compacted.
-//   - It reads its deleted snapshots and older segments from memory mappings, for its followers and
-//     for the backup of a ledger. That needs a 64-bit system with an unlimited address space, and
-//     at most 16,384 files. Otherwise such a follower waits for another leader, and such a backup
-//     fails. Other backups read the state machine from memory.
-//   - It stops if it falls so far behind that it needs the leader's snapshot. The leader still has
-//     the data.
-//   - It cannot save changes to the initial voters, the addresses or the event history, and
-//     continues.
-//
-// # What is not detected
-//
 // A deletion is detected if the link count of the segment that is being written was above 0 when it
-// was opened, and is now 0. That misses a renamed directory, a segment that has another hard link,
-// the deletion of older segments or snapshots alone, and any deletion in a custom store. A file
-// system can also hide a deletion, as NFS does by renaming open files. In those cases, the server
-// stops when it fails to create a segment or a snapshot. Windows refuses to delete an open segment.
+// was opened, and is now 0. A file system can hide a deletion, as NFS does by renaming open files.
+// docs/failure-model.md#deleted-log-files lists the cases that are not detected, and what a server
+// can still do after a deletion.
 package logwatch
 
 import (

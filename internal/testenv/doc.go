@@ -17,5 +17,5 @@
 //	sequencetest  checks sequence diagrams against their events
 //	labtexts      translates the lab's texts as the page does
 //
-// docs/testing.md describes the test suites, and README.md the methods of testing.
+// TESTING.md describes the test suites, and README.md the methods of testing.
 package testenv

@@ -138,6 +138,6 @@ spec:
         name: data
       spec:
         accessModes: [ReadWriteOnce]
-        # Allow five times the size of the data.
+        # Allow at least four times the size of the data; docs/disk-space.md has the formula.
         resources:
           requests: {storage: 10Gi}

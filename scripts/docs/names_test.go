@@ -27,7 +27,7 @@ var (
 // etcdctl, and not to raftarium.
 var foreignFlags = []string{"path-as-is", "fail-with-body", "from-file", "from-literal", "replicas",
 	"no-deps", "now", "consistency", "cacert", "cert", "key", "ssl-no-revoke", "data-dir", "wal-dir",
-	"quota-backend-bytes", "etcd-expose-metrics"}
+	"quota-backend-bytes", "etcd-expose-metrics", "raft-read-timeout", "unsafe-no-fsync"}
 
 // TestTheNamesOfThePagesExist fails if the docs name a flag, metric, scenario or log message that
 // does not exist in the code.

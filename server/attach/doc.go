@@ -13,8 +13,8 @@
 // decides which URLs may be polled, and visibility.go tracks the members that cannot be. page.go
 // and ondemand.go serve the UI. continuity.go detects that a cluster was restored or replaced.
 //
-// The HTTP clients for these products are in server/internal/foreign. README.md lists the data that
-// each product provides, and the versions that were tested.
+// The HTTP clients for these products are in server/internal/foreign. docs/attaching.md and
+// docs/etcd.md list the data that each product provides, and the versions that were tested.
 //
 // etcd is polled through gRPC, without its client library. The JSON gateway is not enough: k3s,
 // RKE2, Talos and OpenShift serve only gRPC, and the gateway rejects ordinary client certificates

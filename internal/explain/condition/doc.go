@@ -2,9 +2,8 @@
 // disk. Each kind is declared once, in kinds.go, with its rank, its effect on the promise of fault
 // tolerance, its wording, and its row in the history. The other packages read that table.
 //
-// The web UI's headline names the worst condition. A fault that was injected through the web UI, or
-// a process that 'raftarium run' has seen exit, takes precedence over it. Deleted log files outrank
-// even such a fault, except during an outage. A learner's conditions come after those of voters.
+// The web UI's headline names the worst condition, with the exceptions that
+// docs/observing.md#conditions lists.
 //
 // # Adding a kind
 //

@@ -17,26 +17,16 @@
 //
 // # Retention and rows
 //
-// A server persists its ring in the file named past. Up to 150 of the ring's slots are reserved for
+// A server persists its ring in the file named past. Some of the ring's slots are reserved for
 // elections, so other events are evicted first, including those that explain an election. The web
 // UI lists each episode as a row, and repetitions within a minute share a row. Above about 1.5
 // requests a second, the requests that did not come from the viewer also share one.
 //
 // # The length of a failover
 //
-// Each server measures a failover on its own clock. The failover starts at the last time at which
-// the old leader committed or had nothing to commit, and ends with the first commit of the new
-// term. The row of a leader change is updated when evidence arrives late, as from a server that was
-// paused. The row states the length in one of these forms:
-//
-//   - "about 1.3 s": The true length is within 20 % or two heartbeat intervals of that. This needs
-//     steady writes.
-//   - "at least 1.1 s": There were few or no writes, so it is not known exactly when the leader
-//     stopped working.
-//   - "at most 220 ms": The failover was brief, or too few of the servers that measured it can be
-//     reached.
-//   - No length: No server measured it, because all of them restarted, or they run release 0.10 or
-//     another product.
+// Each server measures a failover on its own clock. The row of a leader change is updated when
+// evidence arrives late, as from a server that was paused. docs/observing.md#what-happened defines
+// the length, and the forms in which the row states it.
 //
 // # Outages
 //

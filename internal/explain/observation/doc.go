@@ -18,22 +18,5 @@
 // The package is deterministic and is not safe for concurrent use. All times come from one
 // monotonic clock of the caller.
 //
-// # Thresholds
-//
-// docs/observing.md has the evidence for each condition. These rules complete it:
-//
-//   - A ping is slow if it takes at least 100 ms, and at least twice the link's usual round-trip
-//     time plus 50 ms. After ten minutes of consistently slow pings, their time becomes the usual
-//     one. A ping of a second or more is always slow. With a fixed election timeout, so is a ping
-//     that takes half of that timeout.
-//   - Failed requests are reported only if they span at least a second. Invalid requests, failed
-//     preconditions, missing keys and wrong tokens do not count. The first group also reports the
-//     failures of the other groups.
-//   - A slow disk or link is cleared after 5 s of fast samples, and a stall after 10 s. The
-//     condition about restarts is cleared after the server has stayed up for 10 s, or down for a
-//     minute.
-//   - For 'raftarium status', the logs and the metrics, a disk is slow after two slow writes in a
-//     row. It is cleared after two writes in a row under 50 ms, or after 32 s without writes. Those
-//     32 s do not include time in which a group is quiescent or has no leader, unless another group
-//     has since found the disk fast.
+// docs/observing.md#conditions has the evidence for each condition, and says when it is cleared.
 package observation

@@ -51,8 +51,8 @@ func TestCIRunsTheStaticChecksAndThenTheReadmesCommand(t *testing.T) {
 
 func TestEveryPartOfCheckIsImplementedAndDocumented(t *testing.T) {
 	parts := strings.Fields(strings.Join(find(t, "scripts/check.sh", `^\w+_parts="(.*)"`), " "))
-	if documented := find(t, "docs/testing.md", "^\\| `([a-z-]+)` \\|"); !slices.Equal(documented, parts) {
-		t.Errorf("docs/testing.md lists the parts %q, want %q", documented, parts)
+	if documented := find(t, "TESTING.md", "^\\| `([a-z-]+)` \\|"); !slices.Equal(documented, parts) {
+		t.Errorf("TESTING.md lists the parts %q, want %q", documented, parts)
 	}
 	runPart := find(t, "scripts/check.sh", `(?s)^run_part\(\) \{(.*?)^\}`)[0]
 	for _, part := range parts {

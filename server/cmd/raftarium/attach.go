@@ -62,8 +62,8 @@ func (o *attachOptions) command() *cobra.Command {
 				"link, and prints a line when one begins or ends. If the client ports serve only "+
 				"gRPC, pass the metrics ports with --metrics-urls.",
 			"Nothing is installed on the etcd servers, and nothing is changed without "+
-				"--allow-admin. Each member is polled four times a second, which costs it less "+
-				"than 1 % of a core. The password is sent once, in exchange for an auth token.",
+				"--allow-admin. Each member is polled four times a second. The password is sent "+
+				"once, in exchange for an auth token.",
 			"The command also accepts etcdctl's connection flags and ETCDCTL_* variables. Flags "+
 				"override --preset, which overrides the variables. The variables are used only "+
 				"for etcd. docs/etcd.md has a command for each Kubernetes distribution.",

@@ -48,27 +48,8 @@ func (e EntrySelector) Matches(id raft.NodeID, i raft.Index, t raft.Term) bool {
 	return e.Index == i && selectsServer && selectsTerm
 }
 
-// ParseSpotlight parses a space-separated list of tokens:
-//
-//	S2            a server
-//	e2, e2@3      the entry at index 2 on every server; only where it has term 3
-//	S3:e2         the same on one server
-//	x=5           keeps the newest entry with this write unfolded; it dims nothing
-//	t2            the servers in term 2 and the entries of term 2
-//	v, S3:v       the applied values of every server, or of one
-//	count:e2@2    the entry, with the number of servers that have saved it
-//	set:S1,S2,S3  an outline around servers; at most two sets
-//	tap:S1        an outline that invites a tap; it dims nothing
-//	lost:S2:e3    marks the empty place of an entry that was wrongly deleted; it dims nothing
-//	you:x=5       the visitor's receipt for a write, or with you:x for a read; it dims nothing
-//	you           shows the visitor's card even before the first request
-//	off:pre-vote  says that a setting is switched off: pre-vote or snapshots
-//	on:pre-vote   says that a setting, or the rule that a bug disables, is on again
-//	show:disk     adds details: disk, serials, members or progress; it dims nothing
-//	question      leaves out the captions, counts and verdicts, which may answer a question
-//	say:S3>S2     keeps the last message from S3 to S2 on the stage, with its label
-//	say:S3<>S2    the same for the last request and its reply
-//	say:S3<>S2:vote  the same, but only for one class of message (see trace.Class)
+// ParseSpotlight parses a space-separated list of tokens, such as "S2 e2@3 show:disk".
+// docs/teaching.md#highlighting lists them.
 func ParseSpotlight(text string) (Spotlight, error) {
 	var s Spotlight
 	for token := range strings.FieldsSeq(text) {

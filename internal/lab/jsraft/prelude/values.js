@@ -1,10 +1,6 @@
 // Records the values that the hooks of jsmark.MarkValues report. values.go turns them into texts.
 //
-// These limits only shorten what is shown. A printed line has at most 2,000 bytes, and the events
-// have the first 40 printed lines of each simulation step. The editor marks the first 1,000 lines
-// that a handler ran, with up to 6,000 values and parts of values. It shows the fields of this to a
-// depth of five, but neither getters nor the variables outside the class. In an array, it detects
-// changes only within the last 32 elements.
+// The limits here only shorten what is shown. docs/build-api.md#limits lists them.
 
 const MAX_VALUE_WORK = 6000; // the values and their parts that one call formats
 const VALUE_ROOM = 160; // the approximate number of characters of a value

@@ -5,9 +5,8 @@
 // lines, so that the reason for an exit is kept. It counts the lines that it drops or cannot write,
 // and reports their number before the next line that it writes.
 //
-// At its exit, a process waits for its remaining lines to be read: 1 s if the reader is blocked,
-// and up to 4 s if it is slow. Go's crash report bypasses the queue, so a process that has crashed
-// cannot exit until that report is read.
+// At its exit, a process calls Flush, which waits a limited time for the remaining lines to be
+// read. Go's crash report bypasses the queue.
 package logqueue
 
 import (

@@ -3,8 +3,7 @@
 Only the methods of built-in types are called, so properties, __getattr__, __eq__ and __repr__
 never run. Objects of the standard library and of packages, such as locks and queues, are ignored.
 
-A change inside an element is noticed only in the last 64 elements of a list. Between two waits, a
-server records at most 4,096 statements. The shim for Node.js has the same limits.
+docs/step-protocol.md lists the limits on what is recorded. The shim for Node.js has the same ones.
 """
 
 from __future__ import annotations
