@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/scenario"
@@ -247,8 +248,8 @@ func play(t *testing.T, s *scenario.Scenario, texts map[string]bool) {
 			if world.Icon(&evs[i]) == "" {
 				continue
 			}
-			title, why, _ := world.Why(state, bodies)
-			texts[title], texts[why], texts[world.Bears(state).Text] = true, true, true
+			title, why, _ := worldtest.Why(state)
+			texts[title], texts[why], texts[worldtest.Bears(state).Text] = true, true, true
 			explained(state, texts)
 		}
 	}
@@ -265,15 +266,15 @@ func banner(text, section string) string {
 
 // explained gives what features/why/why-card.js answers to each question.
 func explained(s *trace.State, texts map[string]bool) {
-	for _, question := range []string{world.AskLeader, world.AskCommit, world.AskRead} {
-		title, facts := world.Explain(s, question, 0)
+	for _, question := range []string{worldtest.AskLeader, worldtest.AskCommit, worldtest.AskRead} {
+		title, facts := worldtest.Explain(s, question, 0)
 		texts[title] = true
 		for _, f := range facts {
 			texts[f.Text] = true
 		}
 	}
 	for i := range s.Nodes {
-		title, facts := world.Explain(s, world.AskWin, uint64(s.Nodes[i].ID))
+		title, facts := worldtest.Explain(s, worldtest.AskWin, uint64(s.Nodes[i].ID))
 		texts[title] = true
 		for _, f := range facts {
 			texts[f.Text] = true

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -30,8 +31,8 @@ func requestSentences(data string) (texts []string) {
 			text, _ := world.Sentence(&ev, state)
 			world.Apply(state, &trace.Bodies{}, &ev)
 			texts = append(texts, text)
-			for _, question := range []string{world.AskCommit, world.AskRead} {
-				title, facts := world.Explain(state, question, 0)
+			for _, question := range []string{worldtest.AskCommit, worldtest.AskRead} {
+				title, facts := worldtest.Explain(state, question, 0)
 				texts = append(texts, title)
 				for _, f := range facts {
 					texts = append(texts, f.Text)

@@ -4,6 +4,7 @@ import (
 	"io"
 	"strconv"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -272,7 +273,7 @@ func (p *perfetto) span(t *nodeTrack, at raft.Time) {
 // standing says what a server is.
 func standing(n *trace.NodeState) string {
 	switch {
-	case world.NotVisible(n) && (n.Silent || !n.Known):
+	case facts.NotVisible(n) && (n.Silent || !n.Known):
 		return "not visible from here"
 	case !n.Known:
 		return ""

@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -411,11 +412,11 @@ func TestAnythingGoes(t *testing.T) {
 				world.IconIn(&ev, st)
 				world.LineIn(&ev, st)
 			}
-			world.Why(&s, &b)
-			world.Explain(&s, questions[rnd.IntN(4)], rnd.Uint64N(4))
-			world.Sides(&s)
+			worldtest.Why(&s)
+			worldtest.Explain(&s, questions[rnd.IntN(4)], rnd.Uint64N(4))
+			worldtest.Sides(&s)
 		}
-		world.Describe(&s, &b)
+		worldtest.Describe(&s, &b)
 		if _, err := trace.DecodeState(trace.AppendState(nil, &s)); err != nil {
 			t.Fatal(err)
 		}

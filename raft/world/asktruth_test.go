@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -24,12 +25,12 @@ func TestAnswersAgreeWithWhatComes(t *testing.T) {
 			switch who := ev.ID.Node; {
 			case n.Kind == raft.NoteCommitAdvanced && n.Why == raft.WhyQuorumSaved && leads(s, who):
 				commits++
-				if told := answer(s, world.AskCommit, uint64(n.Index)); strings.Contains(told, "needed") {
+				if told := answer(s, worldtest.AskCommit, uint64(n.Index)); strings.Contains(told, "needed") {
 					t.Fatalf("seed %d: %v commits %d, and is told\n%s\n%s", seed, who, n.Index, told,
-						world.Describe(s, nil))
+						worldtest.Describe(s, nil))
 				}
 			case n.Kind == raft.NoteBecameCandidate:
-				stands[who] = answer(s, world.AskWin, uint64(who))
+				stands[who] = answer(s, worldtest.AskWin, uint64(who))
 			case n.Kind == raft.NoteBecameLeader:
 				wins++
 				if strings.Contains(stands[who], "cannot") {

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -90,6 +91,6 @@ func BenchmarkAppend(b *testing.B) {
 func BenchmarkWhy(b *testing.B) {
 	s := million().Edge()
 	for b.Loop() {
-		world.Why(s, nil)
+		worldtest.Why(s)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -212,7 +213,7 @@ func TestDescribeTrouble(t *testing.T) {
 	st.tell(7, 1, trace.Missed{Count: 2})
 	st.tell(8, 1, nil)
 	st.tell(trace.Supervisor, 1, trace.Crashed{Node: 1, Why: "died"})
-	text := world.Describe(&st.s, &st.b)
+	text := worldtest.Describe(&st.s, &st.b)
 	for _, want := range []string{"S1   down:died", "S2   paused", "S3   candidate", "S4   down  ",
 		"S5   silent", "S6   down:killed", "S7   unknown", "link    S1 > S2  cut",
 		"gets 16 of 40 bytes of 8", "has 1 of 3", "died ", "ago: cut", "copy 1",
@@ -228,14 +229,14 @@ func TestDescribeTrouble(t *testing.T) {
 	st.tell(trace.Clients, 1, trace.Invoked{Client: 3, Node: 1, Op: "get", Key: "x"})
 	st.tell(trace.Clients, 1, trace.Returned{Request: trace.EventID{Node: trace.Clients, Boot: 1,
 		N: 1}, Outcome: raft.OutcomeRefused, Why: raft.WhyTooMany})
-	text = world.Describe(&st.s, &st.b)
+	text = worldtest.Describe(&st.s, &st.b)
 	for _, want := range []string{"(2 has 4 B)",
 		"request client 3 > S1  read x  refused: too many requests are waiting"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("there is no %q in\n%s", want, text)
 		}
 	}
-	if text := world.Describe(tracetest.State(), nil); !strings.Contains(text, "snapshot 30") {
+	if text := worldtest.Describe(tracetest.State(), nil); !strings.Contains(text, "snapshot 30") {
 		t.Errorf("there is no snapshot in\n%s", text)
 	}
 }

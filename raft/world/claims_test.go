@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -25,17 +26,17 @@ func TestCutRepliesAreNotCalledUnreachable(t *testing.T) {
 	for _, link := range []trace.Link{{Cut: true}, {Clog: true}, {Loss: 1_000_000}} {
 		s := &led().s
 		s.Links = []trace.LinkState{{From: 2, To: 1, Link: link}, {From: 3, To: 1, Link: link}}
-		_, text, _ := world.Why(s, nil)
+		_, text, _ := worldtest.Why(s)
 		wantPart(t, text, "The messages of S1 reach S2 and S3, but the replies do not get back.")
 		s.Nodes[0].Role, s.Nodes[0].Tally = raft.Candidate, nil
-		wantPart(t, answer(s, world.AskWin, 1), "S1 cannot win an election")
+		wantPart(t, answer(s, worldtest.AskWin, 1), "S1 cannot win an election")
 	}
 }
 
 func TestRestartedLeaderIsNotCalledCutOff(t *testing.T) {
 	s := &led().s
 	s.Nodes[0].Role = raft.Follower
-	title, _, _ := world.Why(s, nil)
+	title, _, _ := worldtest.Why(s)
 	wantPart(t, title, "There is no leader")
 }
 

@@ -3,9 +3,9 @@ package world_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // taken has a leader take b = 2 at an index, in its term.
@@ -153,7 +153,7 @@ func TestFate(t *testing.T) {
 		Value: "9", Due: st.s.At + raft.Second})
 	fate := func(want string) {
 		t.Helper()
-		if text, section := world.Fate(&st.s, asked); text+" "+section != want {
+		if text, section := worldtest.Fate(&st.s, asked); text+" "+section != want {
 			t.Errorf("it says %q of %q, want %q", text, section, want)
 		}
 	}

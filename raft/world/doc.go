@@ -1,8 +1,5 @@
-// Package world computes the state of a cluster from its events, and describes both in words. Its
+// Package world computes the state of a cluster from its events, and describes them in words. Its
 // Timeline keeps the events of a run and can go to any moment of them.
-//
-// Why, Explain and the other functions that explain a state forward to internal/explain/status.
-// They assess the state alone, so they know neither the run's settings nor its earlier events.
 //
 // The fold does not judge. It takes every well-formed event, impossible ones too: wrong rules and
 // gaps make those on purpose, and judging is package check's. What it cannot know it says: a node

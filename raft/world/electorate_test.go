@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // goes has servers go by a configuration from an index on. The entry is in their logs, of a term.
@@ -95,7 +95,7 @@ func TestAJointEntryIsCountedInBothHalves(t *testing.T) {
 	st := of(5)
 	joins(st)
 	st.acknowledged(1, 1, 4, 5)
-	wantPart(t, answer(&st.s, world.AskCommit, 1), "entry 1 is saved on 0 of 3 old and 2 of 3 "+
+	wantPart(t, answer(&st.s, worldtest.AskCommit, 1), "entry 1 is saved on 0 of 3 old and 2 of 3 "+
 		"new voters, and majorities of both are needed.")
 }
 
@@ -169,7 +169,7 @@ func TestWhyGoesByTheNewestConfiguration(t *testing.T) {
 	st.tell(trace.Supervisor, 1, trace.Crashed{Node: 2})
 	const want = "No server can become leader: 1 of 2 servers can vote, and 2 are needed. S1 " +
 		"and S2 are down. (5.2)" // S1 would elect itself under its own configuration
-	title, text, section := world.Why(&st.s, &st.b)
+	title, text, section := worldtest.Why(&st.s)
 	if diff := cmp.Diff(want, title+": "+text+" ("+section+")"); diff != "" {
 		t.Error(diff)
 	}
@@ -184,7 +184,7 @@ func TestWhyGoesByTheLeadersConfiguration(t *testing.T) {
 	st.leads(1, 3, nodes(1, 2), 2)
 	const want = "S1 leads term 3: S3 still believes that it leads term 2. S3 is cut off " +
 		"from S1. 2 of 3 servers remain, and 2 are enough. (5.1, 5.3)"
-	title, text, section := world.Why(&st.s, &st.b)
+	title, text, section := worldtest.Why(&st.s)
 	if diff := cmp.Diff(want, title+": "+text+" ("+section+")"); diff != "" {
 		t.Error(diff)
 	}
@@ -195,16 +195,16 @@ func TestSidesWhileJoint(t *testing.T) {
 	st := of(6)
 	joins(st)
 	st.cutOff(6, 1, 2)
-	want := []world.Side{{Nodes: nodes(1, 2), Up: 2, Of: 5}, {Nodes: nodes(3, 4, 5), Up: 3, Of: 5}}
-	if diff := cmp.Diff(want, world.Sides(&st.s)); diff != "" {
+	want := []worldtest.Side{{Nodes: nodes(1, 2), Up: 2, Of: 5}, {Nodes: nodes(3, 4, 5), Up: 3, Of: 5}}
+	if diff := cmp.Diff(want, worldtest.Sides(&st.s)); diff != "" {
 		t.Error(diff)
 	}
 	st = of(6)
 	joins(st)
 	st.cutOff(6, 1, 5)
-	want = []world.Side{{Nodes: nodes(1, 5), Up: 2, Of: 5},
+	want = []worldtest.Side{{Nodes: nodes(1, 5), Up: 2, Of: 5},
 		{Nodes: nodes(2, 3, 4), Up: 3, Of: 5, Can: true}}
-	if diff := cmp.Diff(want, world.Sides(&st.s)); diff != "" {
+	if diff := cmp.Diff(want, worldtest.Sides(&st.s)); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -34,10 +35,10 @@ func FuzzFold(f *testing.F) {
 				world.IconIn(&evs[i], st)
 				world.LineIn(&evs[i], st)
 			}
-			world.Sides(&s)
+			worldtest.Sides(&s)
 		}
-		world.Why(&s, &bodies)
-		if text := world.Describe(&s, &bodies); len(text) > 1<<20+100*len(b) {
+		worldtest.Why(&s)
+		if text := worldtest.Describe(&s, &bodies); len(text) > 1<<20+100*len(b) {
 			t.Errorf("%d bytes were described in %d", len(b), len(text))
 		}
 		kept(t, &s)

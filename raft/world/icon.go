@@ -59,7 +59,7 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 	case trace.Silent:
 		if n := find(s, b.Node); factOf(n, trace.FactReported) == trace.ReportedInactive {
 			return "" // the leader's report has its own line
-		} else if NotVisible(n) {
+		} else if facts.NotVisible(n) {
 			return "follower" // a neutral sign, because this is no fault of the server
 		}
 		return "down"

@@ -3,6 +3,7 @@ package world_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -52,7 +53,7 @@ func (l *live) until(what string, so func(*trace.State) bool) {
 	for !so(&l.s) {
 		evs, at, err := l.c.Next(l.s.At+20*raft.Second, make([]trace.Event, 0, 1))
 		if err != nil || len(evs) == 0 {
-			l.t.Fatalf("%s does not come by %d: %v\n%s", what, at, err, world.Describe(&l.s, nil))
+			l.t.Fatalf("%s does not come by %d: %v\n%s", what, at, err, worldtest.Describe(&l.s, nil))
 		}
 		world.Apply(&l.s, nil, &evs[0])
 	}

@@ -4,13 +4,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
 )
 
 func whyText(s *trace.State) string {
-	_, text, _ := world.Why(s, nil)
+	_, text, _ := worldtest.Why(s)
 	return text
 }
 
@@ -37,7 +38,7 @@ func TestCutRepliesDoNotHideOtherCauses(t *testing.T) {
 	st.tell(trace.Network, 1, trace.LinkSet{From: 2, To: 1, Link: trace.Link{Cut: true}})
 	st.tell(trace.Network, 1, trace.LinkSet{From: 1, To: 3, Link: trace.Link{Cut: true}})
 	st.tell(trace.Supervisor, 1, trace.Crashed{Node: 4})
-	wantPart(t, answer(&st.s, world.AskLeader, 0), "S4 is down.\nThe messages of S1 reach S2, "+
+	wantPart(t, answer(&st.s, worldtest.AskLeader, 0), "S4 is down.\nThe messages of S1 reach S2, "+
 		"but the replies do not get back.\nThe messages of S1 do not reach S3.")
 }
 
@@ -50,7 +51,7 @@ func TestALearnerDoesNotCountAsReached(t *testing.T) {
 	const want = "S1 is in contact with 2 of 5 voters, counting itself, and 3 are needed."
 	wantPart(t, whyText(&st.s), want)
 	st.asks(1, raft.NoteBecameCandidate, 2, 1)
-	wantPart(t, answer(&st.s, world.AskWin, 1), want)
+	wantPart(t, answer(&st.s, worldtest.AskWin, 1), want)
 }
 
 func TestARemovedServerIsNotCalledALearner(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"math/rand/v2"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -114,7 +115,7 @@ func (b *bench) compare(c *core, out *raft.Output) {
 	if !ok || !sameLog(c.node, &n.Log) {
 		b.t.Fatalf("at %d the fold says\n%swith leader %v, deadline %d, and the core "+
 			"says\n%+v, wake %d",
-			b.now, world.Describe(&b.state, nil), n.Leader, n.Deadline, st, out.Wake)
+			b.now, worldtest.Describe(&b.state, nil), n.Leader, n.Deadline, st, out.Wake)
 	}
 }
 

@@ -9,6 +9,7 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -128,7 +129,7 @@ func TestARecordingOfWhatIsLeftBeginsWithAKeyFrame(t *testing.T) {
 		again.Append(&got[i])
 	}
 	a, b := l.Edge(), again.Edge()
-	if a.Hash != b.Hash || a.Events != b.Events || world.Describe(a, nil) != world.Describe(b, nil) {
+	if a.Hash != b.Hash || a.Events != b.Events || worldtest.Describe(a, nil) != worldtest.Describe(b, nil) {
 		t.Errorf("behind %d events with hash %x: %d with %x", a.Events, a.Hash, b.Events, b.Hash)
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/trace/tracetest"
@@ -343,28 +344,28 @@ func TestWhy(t *testing.T) {
 	for _, c := range cases {
 		st := led()
 		c.tell(st)
-		title, text, section := world.Why(&st.s, &st.b)
+		title, text, section := worldtest.Why(&st.s)
 		if diff := cmp.Diff(c.want, title+": "+text+" ("+section+")"); diff != "" {
 			t.Errorf("%s:\n%s", c.name, diff)
 		}
 	}
-	if title, _, _ := world.Why(&trace.State{}, nil); title != "Nothing is known yet" {
+	if title, _, _ := worldtest.Why(&trace.State{}); title != "Nothing is known yet" {
 		t.Errorf("of nothing it says %q", title)
 	}
 }
 
 func TestSides(t *testing.T) {
 	st := led()
-	if sides := world.Sides(&st.s); sides != nil {
+	if sides := worldtest.Sides(&st.s); sides != nil {
 		t.Errorf("all hang together: %+v", sides)
 	}
 	for _, l := range cuts(true, [2]raft.NodeID{1, 2}, [2]raft.NodeID{1, 3}) {
 		st.tell(trace.Network, 1, l) // one way is enough: no answers come
 	}
 	st.tell(trace.Supervisor, 1, trace.Crashed{Node: 3})
-	want := []world.Side{{Nodes: []raft.NodeID{1}, Up: 1, Of: 3},
+	want := []worldtest.Side{{Nodes: []raft.NodeID{1}, Up: 1, Of: 3},
 		{Nodes: []raft.NodeID{2, 3}, Up: 1, Of: 3}}
-	if diff := cmp.Diff(want, world.Sides(&st.s)); diff != "" {
+	if diff := cmp.Diff(want, worldtest.Sides(&st.s)); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -384,7 +385,7 @@ func TestDescribe(t *testing.T) {
 		"in 198 ms (1 is empty)\nS3   unknown\nmessage S1 > S2  term 1  " +
 		"heartbeat, committed up to entry 1  due in 7 ms\nrequest client 1 > " +
 		"S1  x = 9  waits 0 ms\n"
-	if diff := cmp.Diff(want, world.Describe(&st.s, &st.b)); diff != "" {
+	if diff := cmp.Diff(want, worldtest.Describe(&st.s, &st.b)); diff != "" {
 		t.Error(diff)
 	}
 }

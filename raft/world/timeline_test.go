@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -66,7 +67,7 @@ func same(t *testing.T, what string, k uint64, got, want *trace.State) {
 	t.Helper()
 	if !bytes.Equal(trace.AppendState(nil, got), trace.AppendState(nil, want)) {
 		t.Fatalf("%s: behind event %d the state is\n%s\nnot\n%s", what, k,
-			world.Describe(got, nil), world.Describe(want, nil))
+			worldtest.Describe(got, nil), worldtest.Describe(want, nil))
 	}
 }
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // members gives a state of n servers at work that go by a configuration.
@@ -100,12 +100,12 @@ func TestBears(t *testing.T) {
 	} {
 		s := members(c.n, c.conf)
 		c.make(s)
-		got := world.Bears(s)
+		got := worldtest.Bears(s)
 		if got.More != c.more || got.Text != c.text || !slices.Equal(got.Critical, c.need) {
 			t.Errorf("%s: %d %v %q", c.what, got.More, got.Critical, got.Text)
 		}
 	}
-	if got := world.Bears(&trace.State{}); !got.Unknown ||
+	if got := worldtest.Bears(&trace.State{}); !got.Unknown ||
 		got.Text != "It is not known how many failures the cluster can survive." {
 		t.Errorf("of nothing: %+v", got)
 	}
@@ -163,10 +163,10 @@ func TestBearsAsTryingAllDoes(t *testing.T) {
 				}
 			}
 		}
-		got, want := world.Bears(s), slowly(s, all)
+		got, want := worldtest.Bears(s), slowly(s, all)
 		if got.More != want || (got.More == 0) != (len(got.Critical) > 0) {
 			t.Fatalf("seed %d: %+v, but trying all gives %d:\n%s", seed, got, want,
-				fmt.Sprint(world.Describe(s, nil)))
+				fmt.Sprint(worldtest.Describe(s, nil)))
 		}
 	}
 }

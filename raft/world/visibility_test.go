@@ -1,12 +1,14 @@
-package world
+package world_test
 
 import (
 	"regexp"
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // member returns a visible server of a cluster of three, in term 2.
@@ -98,25 +100,25 @@ var falseAlarm = regexp.MustCompile(
 func TestVerdictsComeOnlyFromWhatMembersReport(t *testing.T) {
 	for _, c := range visibilityCases() {
 		t.Run(c.name, func(t *testing.T) {
-			title, text, _ := Why(c.state, nil)
+			title, text, _ := worldtest.Why(c.state)
 			if title != c.title || !strings.Contains(text, c.text) {
 				t.Errorf("got %q: %q\nwant %q with %q", title, text, c.title, c.text)
 			}
-			if got := Summarize(c.state); got.Title != title ||
+			if got := worldtest.Summarize(c.state); got.Title != title ||
 				!strings.HasPrefix(got.Text, text) || got.Trouble != c.trouble {
 				t.Errorf("the summary is %+v, want trouble %v", got, c.trouble)
 			}
-			leader, _ := ReportedLeader(c.state)
-			if Outage(c.state) != c.outage || TakesWrites(c.state) != (leader != 0 && !c.outage) {
-				t.Errorf("outage %v, takes writes %v", Outage(c.state), TakesWrites(c.state))
+			leader, _ := worldtest.ReportedLeader(c.state)
+			if worldtest.Outage(c.state) != c.outage || worldtest.TakesWrites(c.state) != (leader != 0 && !c.outage) {
+				t.Errorf("outage %v, takes writes %v", worldtest.Outage(c.state), worldtest.TakesWrites(c.state))
 			}
 			if c.outage {
 				return
 			}
-			all := []string{title, text, Bears(c.state).Text, Describe(c.state, nil)}
-			for _, question := range []string{AskLeader, AskCommit, AskRead, AskWin} {
+			all := []string{title, text, worldtest.Bears(c.state).Text, worldtest.Describe(c.state, nil)}
+			for _, question := range []string{worldtest.AskLeader, worldtest.AskCommit, worldtest.AskRead, worldtest.AskWin} {
 				for about := range uint64(4) {
-					title, facts := Explain(c.state, question, about)
+					title, facts := worldtest.Explain(c.state, question, about)
 					all = append(all, title)
 					for _, f := range facts {
 						all = append(all, f.Text)
@@ -124,7 +126,7 @@ func TestVerdictsComeOnlyFromWhatMembersReport(t *testing.T) {
 				}
 			}
 			for k, text := range all {
-				if falseAlarm.MatchString(text) && (k != 2 || Bears(c.state).Unknown) {
+				if falseAlarm.MatchString(text) && (k != 2 || worldtest.Bears(c.state).Unknown) {
 					t.Errorf("false alarm: %q", text)
 				}
 			}
@@ -134,10 +136,10 @@ func TestVerdictsComeOnlyFromWhatMembersReport(t *testing.T) {
 
 func TestFaultToleranceIsCountedOnlyFromReports(t *testing.T) {
 	leader, follower := member(raft.Leader, 2), member(raft.Follower, 2)
-	for report, want := range map[string]Tolerance{"": {Unknown: true},
+	for report, want := range map[string]worldtest.Tolerance{"": {Unknown: true},
 		trace.ReportedBehind: {Unknown: true}, trace.ReportedActive: {More: 1},
 		trace.ReportedInactive: {More: 0}} {
-		got := Bears(clusterOf(follower, leader, hiddenMember(follower, report)))
+		got := worldtest.Bears(clusterOf(follower, leader, hiddenMember(follower, report)))
 		if got.Unknown != want.Unknown || got.More != want.More {
 			t.Errorf("with the report %q: %+v, want %+v", report, got, want)
 		}
@@ -147,7 +149,7 @@ func TestFaultToleranceIsCountedOnlyFromReports(t *testing.T) {
 func TestARemovedServerDoesNotCountAsNotVisible(t *testing.T) {
 	follower := member(raft.Follower, 2)
 	s := clusterOf(follower, member(raft.Leader, 2), follower, hiddenMember(trace.NodeState{}, ""))
-	if title, _, _ := Why(s, nil); title != "S2 leads term 2" {
+	if title, _, _ := worldtest.Why(s); title != "S2 leads term 2" {
 		t.Errorf("the title is %q", title)
 	}
 }
@@ -155,8 +157,8 @@ func TestARemovedServerDoesNotCountAsNotVisible(t *testing.T) {
 func TestLosingSightOfAServerIsNoFault(t *testing.T) {
 	s := clusterOf(hiddenMember(member(raft.Follower, 2), ""))
 	ev := trace.Event{Body: trace.Silent{Node: 1}}
-	text, _ := Sentence(&ev, s)
-	if icon := IconIn(&ev, s); icon != "follower" ||
+	text, _ := world.Sentence(&ev, s)
+	if icon := world.IconIn(&ev, s); icon != "follower" ||
 		text != "is not visible from here: the connection fails" {
 		t.Errorf("the event has the icon %q and the text %q", icon, text)
 	}

@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // of gives a story in which n servers have started.
@@ -76,7 +76,7 @@ func (c *situation) check(t *testing.T) {
 	t.Helper()
 	st := of(c.n)
 	c.tell(st)
-	title, text, section := world.Why(&st.s, &st.b)
+	title, text, section := worldtest.Why(&st.s)
 	if diff := cmp.Diff(c.want, title+": "+text+" ("+section+")"); diff != "" {
 		t.Errorf("%s:\n%s", c.name, diff)
 	}

@@ -100,3 +100,5 @@ func LogText(l *trace.Log) string {
 	}
 	return strings.Join(parts, " ")
 }
+
+func digits[N ~uint64](n N) string { return strconv.FormatUint(uint64(n), 10) }

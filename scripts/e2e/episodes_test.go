@@ -5,6 +5,7 @@ package e2e
 import (
 	"encoding/base64"
 	"fmt"
+	"math"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -15,7 +16,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // Selectors for the top-level rows of the two lists of episodes.
@@ -90,7 +90,7 @@ func serversInHistory(path string) map[raft.NodeID]bool {
 	}
 	servers := map[raft.NodeID]bool{}
 	for {
-		events, _, err := recording.Next(world.Never, make([]trace.Event, 0, 256))
+		events, _, err := recording.Next(math.MaxInt64, make([]trace.Event, 0, 256))
 		for i := range events {
 			if e, ok := history.FromTrace(&events[i]); ok && e.Kind == history.Started {
 				servers[e.Node] = true

@@ -14,9 +14,9 @@ import (
 
 	"go.uber.org/goleak"
 
+	explainfacts "github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
@@ -208,7 +208,7 @@ func TestTheErrorOfEachAddressIsTold(t *testing.T) {
 
 func notSeen(s *trace.State, id raft.NodeID) bool {
 	n := node(s, id)
-	return world.NotVisible(&n)
+	return explainfacts.NotVisible(&n)
 }
 
 // node returns the state of a member in s, or the zero value if the member is missing.

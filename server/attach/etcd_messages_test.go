@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -128,7 +129,7 @@ func TestThePageSaysWhyAMemberIsNotVisible(t *testing.T) {
 	says := func(want string) {
 		t.Helper()
 		until(t, c, want, func(s *trace.State) bool {
-			_, why, _ := world.Why(s, nil)
+			_, why, _ := worldtest.Why(s)
 			return strings.Contains(why, want)
 		})
 	}

@@ -13,10 +13,11 @@ import (
 	"testing"
 	"time"
 
+	explainfacts "github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
@@ -261,7 +262,7 @@ func (in *installation) each(setups []setup, check func(*testing.T, setup)) {
 }
 
 func headline(s *trace.State) string {
-	title, _, _ := world.Why(s, nil)
+	title, _, _ := worldtest.Why(s)
 	return title
 }
 
@@ -279,7 +280,7 @@ func (in *installation) healthy(setups ...setup) {
 			if title := headline(state); !quiet.MatchString(title) && !slowMember.MatchString(title) {
 				t.Fatalf("a healthy cluster gets the headline %q", title)
 			}
-			leader, _ := world.ReportedLeader(state)
+			leader, _ := worldtest.ReportedLeader(state)
 			return leader != 0
 		})
 		t.Logf("the leader was shown after %v", time.Since(start).Round(time.Millisecond))
@@ -352,7 +353,7 @@ func (in *installation) watchWrites(t *testing.T, v *attached, writes, visible i
 				check(s)
 				shown := 0
 				for i := range s.Nodes {
-					if n := &s.Nodes[i]; !world.NotVisible(n) &&
+					if n := &s.Nodes[i]; !explainfacts.NotVisible(n) &&
 						n.Commit >= raft.Index(status.Committed) {
 						shown++
 					}
@@ -370,8 +371,8 @@ func (in *installation) leaderless(setups ...setup) {
 		start := time.Now()
 		v := in.attach(in.t, s)
 		until(in.t, v.Cluster, s.name+": that there is no leader", func(state *trace.State) bool {
-			leader, _ := world.ReportedLeader(state)
-			title, text, _ := world.Why(state, nil)
+			leader, _ := worldtest.ReportedLeader(state)
+			title, text, _ := worldtest.Why(state)
 			return leader == 0 && strings.Contains(title+text, "no leader")
 		})
 		in.t.Logf("%s: %q after %v", s.name, headline(v.hub.State()),
@@ -381,7 +382,7 @@ func (in *installation) leaderless(setups ...setup) {
 	in.run(1)
 	for _, v := range viewers {
 		until(in.t, v.Cluster, "a leader and the three members", func(s *trace.State) bool {
-			leader, _ := world.ReportedLeader(s)
+			leader, _ := worldtest.ReportedLeader(s)
 			return leader != 0 && len(s.Nodes) == 3 && slices.ContainsFunc(s.Nodes,
 				func(n trace.NodeState) bool { return len(n.Configuration().Voters) == 3 })
 		})

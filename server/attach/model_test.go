@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/raft/world"
@@ -152,7 +153,7 @@ func TestMembersWithTheSameLogAreNotSaidToDiffer(t *testing.T) {
 	v.take(p.observe(leader(1, 2, 29, 29, 29, 5)))
 	v.take(p.observe(follower(2, 1, 2, 29)))
 	v.take(p.observe(follower(3, 1, 2, 5)))
-	if _, why, _ := world.Why(&v.state, nil); strings.Contains(why, "different") {
+	if _, why, _ := worldtest.Why(&v.state); strings.Contains(why, "different") {
 		t.Errorf("the reason is %q", why)
 	}
 	two, three := v.state.Node(2).Log, v.state.Node(3).Log
@@ -176,7 +177,7 @@ func TestAnAlarmIsToldOnceAndStopsWrites(t *testing.T) {
 		v.take(p.observe(follower(id+1, 1, 2, 8)))
 	}
 	v.take(p.observe(leader(1, 2, 8, 8, 8, 8)))
-	if !world.TakesWrites(&v.state) {
+	if !worldtest.TakesWrites(&v.state) {
 		t.Fatal("a healthy cluster is said to take no writes")
 	}
 	v.lines = nil
@@ -187,10 +188,10 @@ func TestAnAlarmIsToldOnceAndStopsWrites(t *testing.T) {
 	if len(v.lines) != 1 || v.lines[0] != "S1 reports: "+alarmOf(s.Errors) {
 		t.Errorf("people read %q", v.lines)
 	}
-	if world.TakesWrites(&v.state) {
+	if worldtest.TakesWrites(&v.state) {
 		t.Error("a cluster with an alarm is said to take writes")
 	}
-	if _, why, _ := world.Why(&v.state, nil); !strings.Contains(why, "Alarm: "+alarmOf(s.Errors)) {
+	if _, why, _ := worldtest.Why(&v.state); !strings.Contains(why, "Alarm: "+alarmOf(s.Errors)) {
 		t.Errorf("the reason is %q", why)
 	}
 	if got := factOf(v.state.Node(1), "Database"); got != "2.1 GB of 2.1 GB" {
@@ -198,7 +199,7 @@ func TestAnAlarmIsToldOnceAndStopsWrites(t *testing.T) {
 	}
 	s.Errors = nil
 	v.take(p.setFacts(1, facts(&s)))
-	if !world.TakesWrites(&v.state) {
+	if !worldtest.TakesWrites(&v.state) {
 		t.Error("the alarm does not end")
 	}
 }

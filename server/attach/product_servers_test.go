@@ -15,10 +15,11 @@ import (
 	"sync/atomic"
 	"testing"
 
+	explainfacts "github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/foreign/probe"
 	"github.com/raftarium/raftarium/server/internal/foreign/probe/probetest"
 )
@@ -27,7 +28,7 @@ import (
 func hidden(s *trace.State) string {
 	var ids []string
 	for i := range s.Nodes {
-		if world.NotVisible(&s.Nodes[i]) {
+		if explainfacts.NotVisible(&s.Nodes[i]) {
 			ids = append(ids, s.Nodes[i].ID.String())
 		}
 	}
@@ -62,8 +63,8 @@ func staysCalm(t *testing.T, c *Cluster, played *probetest.Cluster, requests int
 	until(t, c, want+" without "+unseen, drawn)
 	end := played.Requests() + requests
 	until(t, c, "more requests", func(s *trace.State) bool {
-		if title, text, _ := world.Why(s, nil); !drawn(s) || world.Summarize(s).Trouble ||
-			!world.TakesWrites(s) || len(s.Broken) > 0 {
+		if title, text, _ := worldtest.Why(s); !drawn(s) || worldtest.Summarize(s).Trouble ||
+			!worldtest.TakesWrites(s) || len(s.Broken) > 0 {
 			t.Fatalf("viewers see %s without %q: %s. %s", summarize(s), hidden(s), title, text)
 		}
 		return played.Requests() >= end
@@ -135,7 +136,7 @@ func TestAKilledNodeOfRqliteThatIsNotPolledIsReported(t *testing.T) {
 	played.Play(announcing(recorded(t, "rqlite/testdata/rqlite10-elected"), elsewhere))
 	until(t, c, "the next leader", func(s *trace.State) bool {
 		return summarize(s) == "-fLf" && s.Nodes[2].Term == 3 &&
-			world.Reported(s, &s.Nodes[0]) == trace.ReportedInactive
+			worldtest.Reported(s, &s.Nodes[0]) == trace.ReportedInactive
 	})
 	for _, want := range []string{"S1 (node1) does not respond to the other members",
 		"S3 (node3) leads term 3", "add http://node1.invalid:80 to the command"} {
@@ -154,7 +155,7 @@ func TestAnUnhealthyServerIsNotCalledActive(t *testing.T) {
 	var out printed
 	until(t, begin(t, Config{URLs: played.URLs, Tell: out.add}), "trouble",
 		func(s *trace.State) bool {
-			return summarize(s) == "fLf" && world.Reported(s, &s.Nodes[2]) == trace.ReportedBehind
+			return summarize(s) == "fLf" && worldtest.Reported(s, &s.Nodes[2]) == trace.ReportedBehind
 		})
 	if !strings.Contains(out.String(), "S3 (consul-3) is unhealthy") {
 		t.Errorf("the terminal says:\n%s", &out)
@@ -177,7 +178,7 @@ func TestUnknownSuffrageCountsNoVoters(t *testing.T) {
 	c := begin(t, Config{URLs: played.URLs})
 	staysCalm(t, c, played, 0, "Lfff", "")
 	s := c.hub.State()
-	title, text, _ := world.Why(s, nil)
+	title, text, _ := worldtest.Why(s)
 	if !strings.HasPrefix(title, "S1 leads") || strings.Contains(text, " of 4") ||
 		s.Nodes[3].Role == raft.Learner || factOf(&s.Nodes[3], trace.FactSuffrage) != "unknown" {
 		t.Errorf("viewers read %q, %q, and see %+v", title, text, s.Nodes[3])

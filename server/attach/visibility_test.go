@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/foreign/etcd"
 )
 
@@ -27,7 +27,7 @@ func throughOnePort(t *testing.T, reached raft.NodeID) (*model, *viewer) {
 
 func (v *viewer) wantWhy(title, text string) {
 	v.t.Helper()
-	gotTitle, gotText, _ := world.Why(&v.state, nil)
+	gotTitle, gotText, _ := worldtest.Why(&v.state)
 	if gotTitle != title || !strings.Contains(gotText, text) {
 		v.t.Errorf("got %q: %q\nwant %q with %q", gotTitle, gotText, title, text)
 	}
@@ -35,7 +35,7 @@ func (v *viewer) wantWhy(title, text string) {
 
 func (v *viewer) wantReport(id raft.NodeID, want string) {
 	v.t.Helper()
-	if got := world.Reported(&v.state, v.state.Node(id)); got != want {
+	if got := worldtest.Reported(&v.state, v.state.Node(id)); got != want {
 		v.t.Errorf("the leader reports %v as %q, want %q", id, got, want)
 	}
 }
@@ -83,7 +83,7 @@ func TestProbingAfterAnElectionIsNoTrouble(t *testing.T) {
 	r.Progress[1], r.Progress[3] = etcd.Progress{State: "StateProbe"},
 		etcd.Progress{State: "StateProbe"}
 	v.take(p.observe(r))
-	if s := world.Summarize(&v.state); s.Trouble || s.Title != "S2 leads term 2" {
+	if s := worldtest.Summarize(&v.state); s.Trouble || s.Title != "S2 leads term 2" {
 		t.Errorf("the summary is %+v", s)
 	}
 }
@@ -101,7 +101,7 @@ func TestReportsEndWithTheirLeader(t *testing.T) {
 		v.take(p.observe(leader(2, 2, 8, 8, 8, 8)))
 		v.take(end(p))
 		v.wantWhy(title, "")
-		if n := v.state.Node(1); !n.Silent || world.Reported(&v.state, n) != "" {
+		if n := v.state.Node(1); !n.Silent || worldtest.Reported(&v.state, n) != "" {
 			t.Errorf("%s: the report on S1 is still current: %+v", title, n)
 		}
 	}

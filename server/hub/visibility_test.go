@@ -3,9 +3,9 @@ package hub
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // A member of a third-party cluster must not be shown as failed before its first response, whether
@@ -16,7 +16,7 @@ func TestMembersThatHaveNotAnsweredAreNotVisible(t *testing.T) {
 		v := f.watch()
 		titled := func(want string) {
 			v.until(want, func() bool {
-				title, _, _ := world.Why(&v.state, nil)
+				title, _, _ := worldtest.Why(&v.state)
 				return title == want
 			})
 		}

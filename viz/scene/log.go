@@ -6,7 +6,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/internal/narration"
 	"github.com/raftarium/raftarium/viz/theme"
 )
@@ -85,7 +84,7 @@ func (b *pen) drawLog(place int, n *trace.NodeState) {
 	}
 	// Keep the difference between saved and committed entries visible on a server that is down.
 	down := b.p.servers[place].down
-	if n.Silent && world.NotVisible(n) {
+	if n.Silent && facts.NotVisible(n) {
 		down = 1 // its log may be out of date
 	}
 	for i := first; i < len(b.p.drafts) && down > 0; i++ {

@@ -175,7 +175,7 @@ func (p *Picture) curve(bends []Point, held bool) {
 	pts := smooth(bends)
 	p.avoidCards(pts, len(bends) == 3 && len(p.places) > 2) // pin the point where the curves meet
 	if pts[0].Y > pts[len(pts)-1].Y+1 && len(bends) != 3 {
-		reverse(pts)
+		slices.Reverse(pts)
 	}
 	p.rifts = append(p.rifts, pts)
 	if len(bends) > 3 && len(p.places) <= maxRestingServers {
@@ -228,12 +228,6 @@ func (p *Picture) scattered() bool {
 		}
 	}
 	return runs > w.groups
-}
-
-func reverse(pts []Point) {
-	for i, j := 0, len(pts)-1; i < j; i, j = i+1, j-1 {
-		pts[i], pts[j] = pts[j], pts[i]
-	}
 }
 
 // smooth runs a Catmull-Rom curve through the bends.

@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
@@ -47,7 +48,7 @@ func watch(t *testing.T, p *board.Position, run *Run, err error) *viewer {
 		slices.ContainsFunc(v.state.Flights, func(f trace.Flight) bool { return f.Fate == trace.Flying }) ||
 		slices.ContainsFunc(v.state.Links, func(l trace.LinkState) bool { return l.Link.Cut }) ||
 		!v.state.Settings.ManualElections {
-		t.Fatalf("%s: the cluster is not at rest:\n%s", name, world.Describe(&v.state, nil))
+		t.Fatalf("%s: the cluster is not at rest:\n%s", name, worldtest.Describe(&v.state, nil))
 	}
 	return v
 }
@@ -266,11 +267,11 @@ func checkExplanations(t *testing.T, v *viewer) {
 	if !leader.Runs() || leader.Last.Term == leader.Term || leader.Last.Index <= leader.Commit {
 		return
 	}
-	if _, text, _ := world.Why(&v.state, nil); strings.Contains(text, "log is empty") ||
+	if _, text, _ := worldtest.Why(&v.state); strings.Contains(text, "log is empty") ||
 		strings.Contains(text, "no-op") {
 		t.Errorf("%s: %s", v.name, text)
 	}
-	_, why := world.Explain(&v.state, world.AskCommit, uint64(leader.Last.Index))
+	_, why := worldtest.Explain(&v.state, worldtest.AskCommit, uint64(leader.Last.Index))
 	if !strings.HasSuffix(why[0].Text, fmt.Sprintf("only together with an entry from term %d.", leader.Term)) {
 		t.Errorf("%s: %v", v.name, why)
 	}

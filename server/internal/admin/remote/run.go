@@ -7,12 +7,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
 
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
@@ -74,7 +74,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 
 // Next appends events that have been received to dst, up to its capacity.
 func (w *Watcher) Next(dst []trace.Event) ([]trace.Event, error) {
-	events, _, err := w.Stream.Next(world.Never, dst)
+	events, _, err := w.Stream.Next(math.MaxInt64, dst)
 	w.mover.Observe(w.Server, events)
 	w.Disconnected = w.Disconnected && len(events) == 0
 	return events, err

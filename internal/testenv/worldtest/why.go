@@ -1,9 +1,8 @@
-package world
-
-// The functions in this file explain a state. They forward to package status, with an assessment of
-// the state alone: without the run's settings, its recent events or the clients' earlier attempts.
+package worldtest
 
 import (
+	"slices"
+
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
@@ -13,7 +12,7 @@ import (
 // Why says in a few sentences why the cluster is as it is: who leads, or why nobody does, and which
 // servers are cut off or down. The title is a clause without a full stop, and section names the
 // sections of the paper that the text rests on.
-func Why(s *trace.State, _ *trace.Bodies) (title, text, section string) {
+func Why(s *trace.State) (title, text, section string) {
 	a := assessment.Of(s)
 	answer := status.Subtitle(a, false)
 	if section = answer.Sections(); a.Guarantees.Broken() {
@@ -21,18 +20,6 @@ func Why(s *trace.State, _ *trace.Bodies) (title, text, section string) {
 	}
 	return answer.Title.Title(), answer.Text(), section
 }
-
-// Never is a moment that does not come.
-const Never raft.Time = 1<<63 - 1
-
-// WhyUntil is the same as Why, which no longer predicts the time of an event.
-func WhyUntil(s *trace.State, b *trace.Bodies, _ raft.Time) (title, text, section string) {
-	return Why(s, b)
-}
-
-// Gravest returns the position of the violation that says most: the first one of Figure 3 of the
-// paper, or else the first one.
-func Gravest(broken []trace.Violation) int { return assessment.Gravest(broken) }
 
 // The questions that Explain answers of any moment.
 const (
@@ -56,43 +43,19 @@ func Explain(s *trace.State, question string, about uint64) (title string, facts
 	return answer.Title.Title(), facts
 }
 
-// ExplainUntil is the same as Explain, which no longer predicts the time of an event.
-func ExplainUntil(s *trace.State, question string, about uint64, _ raft.Time) (title string,
-	facts []Fact) {
-	return Explain(s, question, about)
-}
-
-// Unfulfilled returns the last attempt of the write, or the read, that Explain is about. It returns
-// nil if all have succeeded.
-func Unfulfilled(s *trace.State, read bool) *trace.Request {
-	if r := assessment.Of(s).Unfulfilled(read); r != nil {
-		return findRequest(s, r.Attempt())
-	}
-	return nil
-}
-
 // Fate says what became of the client's request that an event made, and returns the section of the
 // paper. It returns nothing for other events, and for a request that has succeeded.
 func Fate(s *trace.State, id trace.EventID) (text, section string) {
-	q := findRequest(s, id)
-	if q == nil || q.Outcome == raft.OutcomeOK {
+	i := slices.IndexFunc(s.Requests, func(r trace.Request) bool { return r.ID == id })
+	if i < 0 || s.Requests[i].Outcome == raft.OutcomeOK {
 		return "", ""
 	}
 	a := assessment.Of(s)
-	r := a.AttemptOf(q)
+	r := a.AttemptOf(&s.Requests[i])
 	if wait := status.Wait(a, &r); wait.Kind != nil {
 		return wait.Sentence(), wait.Kind.Section()
 	}
 	return "", ""
-}
-
-// Asking says what clients ask for and how that stands, the newest first, in at most the given
-// number of texts. It leaves out what has succeeded, and what failed more than a second ago.
-func Asking(s *trace.State, most int) (all []string) {
-	for _, answer := range status.Asking(assessment.Of(s), most) {
-		all = append(all, answer.Text())
-	}
-	return all
 }
 
 // Summary describes the health of a cluster in which the observer cannot reach some members.
@@ -111,17 +74,4 @@ func Summarize(s *trace.State) Summary {
 	}
 	answer := status.Why(a, AskLeader, 0)
 	return Summary{answer.Title.Title(), answer.Text(), a.Trouble()}
-}
-
-// NotVisibleText explains why the observer cannot reach a server, and how to fix that. It returns
-// an empty string for a reachable server.
-func NotVisibleText(n *trace.NodeState) string {
-	if n == nil {
-		return ""
-	}
-	alone := *n
-	alone.Members, alone.Config = nil, ""
-	a := assessment.Of(&trace.State{Nodes: []trace.NodeState{alone}})
-	answer := status.Sight(a, &a.Servers[0])
-	return answer.Text()
 }

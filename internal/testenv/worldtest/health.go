@@ -1,4 +1,4 @@
-package world
+package worldtest
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
@@ -10,16 +10,12 @@ import (
 
 // The functions in this file return parts of the assessment of a state.
 
-// NotVisible reports whether the observer cannot reach a server, which may nevertheless be healthy.
-// If n.Known is set and n.Silent is not, the state in n comes from the leader's reports.
-func NotVisible(n *trace.NodeState) bool { return facts.NotVisible(n) }
-
 // Reported returns the leader's view of a server that the observer cannot reach:
 // trace.ReportedActive, ReportedBehind or ReportedInactive. It returns an empty string if there is
 // no such report.
 func Reported(s *trace.State, n *trace.NodeState) string {
-	if !NotVisible(n) || find(s, n.ID) == nil {
-		return factOf(n, trace.FactReported)
+	if !facts.NotVisible(n) || s.Node(n.ID) == nil {
+		return n.Fact(trace.FactReported)
 	}
 	return [...]string{assessment.ReportedActive: trace.ReportedActive,
 		assessment.ReportedBehind:   trace.ReportedBehind,

@@ -1,4 +1,4 @@
-package world
+package worldtest
 
 import (
 	"fmt"
@@ -10,14 +10,15 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/raft/world"
 )
 
 // Describe draws a state as text: a line for each server, message and request. b adds what the last
 // entry of each log is; it may be nil.
 func Describe(s *trace.State, b *trace.Bodies) string {
 	var d strings.Builder
-	d.WriteString(fmt.Sprintf("at %s, %s, hash %s\n", Moment(s.At),
-		count(s.Events, "event", "events"), trace.HashText(s.Hash)))
+	d.WriteString(fmt.Sprintf("at %s, %s, hash %s\n", world.Moment(s.At),
+		events(uint64(s.Events)), trace.HashText(s.Hash)))
 	for i := range s.Nodes {
 		d.WriteString(strings.TrimRight(describeNode(s, b, &s.Nodes[i]), " "))
 		d.WriteByte('\n')
@@ -37,16 +38,16 @@ func Describe(s *trace.State, b *trace.Bodies) string {
 		d.WriteString(fmt.Sprintf("broken  %s: %s\n", s.Broken[i].Check, s.Broken[i].Text))
 	}
 	if s.Missed > 0 {
-		d.WriteString(fmt.Sprintf("missed  %s\n", count(s.Missed, "event", "events")))
+		d.WriteString(fmt.Sprintf("missed  %s\n", events(uint64(s.Missed))))
 	}
 	if s.Odd > 0 {
-		d.WriteString(fmt.Sprintf("odd     %s not understood\n", count(s.Odd, "event", "events")))
+		d.WriteString(fmt.Sprintf("odd     %s not understood\n", events(uint64(s.Odd))))
 	}
 	return d.String()
 }
 
 func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
-	if NotVisible(n) && !facts.Running(n) {
+	if facts.NotVisible(n) && !facts.Running(n) {
 		return column("", n.ID.String(), 4) + " not visible from here"
 	}
 	if !n.Known {
@@ -60,7 +61,7 @@ func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
 	} else {
 		d.WriteString("       ")
 	}
-	d.WriteString(column("log ", LogText(&n.Log), 20) + column(" commit ", digits(n.Commit), 4) +
+	d.WriteString(column("log ", world.LogText(&n.Log), 20) + column(" commit ", digits(n.Commit), 4) +
 		column(" applied ", digits(n.Applied), 4) + column(" saved ", digits(n.SavedLast.Index), 4))
 	if n.Snapshot.Index > 0 {
 		d.WriteString(fmt.Sprintf(" snapshot %d", n.Snapshot.Index))
@@ -73,7 +74,7 @@ func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
 		d.WriteString(fmt.Sprintf(" election in %s", status.Span(n.Deadline-s.At)))
 	}
 	if n.Role != raft.Leader && len(n.Tally) > 0 {
-		d.WriteString(" has " + electorateFor(s, n).share(granted(n), ""))
+		d.WriteString(" has " + votesText(s, n))
 	}
 	d.WriteString(lastText(b, n))
 	return d.String()
@@ -101,6 +102,17 @@ func standing(n *trace.NodeState) string {
 	return n.Role.String()
 }
 
+// votesText returns how many of the voters have granted a candidate their vote.
+func votesText(s *trace.State, n *trace.NodeState) string {
+	var granted []raft.NodeID
+	for _, vote := range n.Tally {
+		if vote.Granted {
+			granted = append(granted, vote.Peer)
+		}
+	}
+	return status.Share(facts.Among(facts.ConfigFor(s, n), granted), "")
+}
+
 func voteText(id raft.NodeID) string {
 	if id == 0 {
 		return "-"
@@ -126,7 +138,7 @@ func lastText(b *trace.Bodies, n *trace.NodeState) string {
 
 func describeFlight(s *trace.State, f *trace.Flight) string {
 	m := &f.Message
-	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, MessageText(m))
+	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, world.MessageText(m))
 	if f.Copy > 0 {
 		text += fmt.Sprintf("  copy %d", f.Copy)
 	}
@@ -156,4 +168,11 @@ func describeRequest(s *trace.State, r *trace.Request) string {
 		text += ": " + r.Why.String()
 	}
 	return text + "\n"
+}
+
+func events(n uint64) string {
+	if n == 1 {
+		return "1 event"
+	}
+	return fmt.Sprintf("%d events", n)
 }
