@@ -22,7 +22,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"go/version"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -237,19 +236,6 @@ const ours = "-gcflags=github.com/raftarium/...="
 var copying = []string{"-gcflags=" + engine + "=", "-gcflags=" + engine + "/internal/atlas=",
 	"-gcflags=" + engine + "/internal/graphicscommand="}
 
-// wasmEnv returns the environment variables with which a version of Go compiles the programs.
-func wasmEnv(goVersion string) []string {
-	env := []string{"GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0"}
-
-	// Go 1.27 implements encoding/json with encoding/json/v2, which enlarges the lab and the runner
-	// of scripts (golang/go#81067). The experiment nojsonv2 selects the previous implementation.
-	// It is temporary, and Go rejects unknown experiments, so it is set only for Go 1.27.
-	if version.Lang(goVersion) == "go1.27" {
-		env = append(env, "GOEXPERIMENT=nojsonv2,"+os.Getenv("GOEXPERIMENT"))
-	}
-	return env
-}
-
 // build compiles a program, and sets p to its file in dist, which has the name of its content.
 func build(o options, steps *stamps, name string, p *Program) error {
 	var body []byte
@@ -295,7 +281,7 @@ func compile(o options, name string) ([]byte, error) {
 	}
 	cmd := exec.Command("go", append(args, "-o", mustAbs(raw), from)...)
 	cmd.Dir = dir
-	cmd.Env = append(os.Environ(), wasmEnv(runtime.Version())...)
+	cmd.Env = append(os.Environ(), "GOOS=js", "GOARCH=wasm", "CGO_ENABLED=0")
 	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
 	if err := cmd.Run(); err != nil {
 		return nil, fmt.Errorf("building %s: %w", name, err)

@@ -39,7 +39,7 @@ func same(v any) any {
 
 func compare(t *testing.T, line []byte) {
 	t.Helper()
-	if bytes.Count(line, []byte("{"))+bytes.Count(line, []byte("[")) > mostNested {
+	if bytes.Count(line, []byte("{"))+bytes.Count(line, []byte("[")) > maxDepth {
 		return
 	}
 	want, wantErr := usual(line)
