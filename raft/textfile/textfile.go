@@ -1,7 +1,6 @@
 // Package textfile decodes text files that users supply, such as scenarios, tokens and JSON
-// recordings. Editors, especially on Windows, save text with various encodings and line endings.
-// The package either converts a file to plain UTF-8, or returns an error with the cause, the line
-// and a remedy. Legacy 8-bit encodings cannot be detected reliably, so they are rejected.
+// recordings. A file is UTF-8, unless a byte-order mark declares it to be UTF-16. The package never
+// guesses an encoding: it returns an error with the cause, the line and a remedy instead.
 package textfile
 
 import (
@@ -11,66 +10,54 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	xunicode "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// bom is the byte-order mark in UTF-8.
-const bom = "\xef\xbb\xbf"
+// Decode converts the contents of a file to UTF-8 with "\n" line endings and without a byte-order
+// mark. It returns an error if the text has a zero byte, or is not valid in its encoding.
+func Decode(b []byte) ([]byte, error) { return decode(b, false) }
 
-// Decode converts the contents of a file to UTF-8 with "\n" line endings. It removes a byte-order
-// mark, decodes UTF-16 with or without such a mark, and converts "\r\n" and "\r". The result may
-// share memory with b.
-func Decode(b []byte) ([]byte, error) {
-	if isUTF32(b) {
-		return nil, fmt.Errorf("this is a text in UTF-32: save it as UTF-8")
+// DecodeTruncated is like Decode, but drops an incomplete or invalid character at the end. Use it
+// for the start of a file, or for a file that may have been cut off.
+func DecodeTruncated(b []byte) ([]byte, error) { return decode(b, true) }
+
+func decode(b []byte, truncated bool) ([]byte, error) {
+	text, _, err := transform.Bytes(xunicode.BOMOverride(transform.Nop), b)
+	if err != nil {
+		return nil, fmt.Errorf("decoding the text: %w", err)
 	}
-	if order := detectUTF16(b); order != nil {
-		text, err := order.decode(b)
-		return normalizeNewlines(text), err
+	wasUTF16 := !bytes.HasSuffix(b, text) // UTF-8 is copied unchanged, even if it is invalid
+
+	// Some tools add a second mark, which must not become part of a password.
+	text = bytes.TrimLeft(text, "\ufeff")
+	if truncated {
+		text = bytes.TrimRight(text, "\ufffd") // also matches invalid UTF-8
 	}
-	for bytes.HasPrefix(b, []byte(bom)) {
-		b = b[len(bom):]
+	if bytes.ContainsRune(text, '\r') { // avoids copying a large recording
+		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
+		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}
-	if at := firstInvalid(b); at >= 0 {
-		return nil, fmt.Errorf("line %d has the byte 0x%s, which is not UTF-8: the file is in "+
-			"another encoding, like Windows-1252; save it as UTF-8", LineAt(b, at), hex(b[at]))
+
+	if at := bytes.IndexByte(text, 0); at >= 0 {
+		return nil, fmt.Errorf("line %d has a zero byte: the file is not text, or it is in UTF-32 "+
+			"or in UTF-16 without a byte-order mark; save it as UTF-8", lineAt(text, at))
 	}
-	if at := bytes.IndexByte(b, 0); at >= 0 {
-		return nil, fmt.Errorf("line %d has a zero byte: this is not a text file, or it is damaged",
-			LineAt(b, at))
+	if at := firstInvalid(text); at >= 0 {
+		return nil, fmt.Errorf("line %d has the byte 0x%02X, which is not UTF-8: the file is in "+
+			"another encoding, like Windows-1252; save it as UTF-8", lineAt(text, at), text[at])
 	}
-	return normalizeNewlines(b), nil
+	// The library replaces invalid UTF-16 with U+FFFD, and does not report an error.
+	if at := bytes.Index(text, []byte("\ufffd")); at >= 0 && wasUTF16 {
+		return nil, fmt.Errorf("line %d has a damaged UTF-16 character: correct the line, and "+
+			"save the file as UTF-8", lineAt(text, at))
+	}
+	return text, nil
 }
 
-// Whole removes an incomplete character from the end of b, so that a truncated file can still be
-// decoded.
-func Whole(b []byte) []byte {
-	if order := detectUTF16(b); order != nil {
-		b = b[:len(b)&^1]
-		if high := b[len(b)-2+order.high]; high >= 0xd8 && high < 0xdc { // half a surrogate pair
-			return b[:len(b)-2]
-		}
-		return b
-	}
-	for n := 1; n < utf8.UTFMax && n <= len(b); n++ {
-		if rest := b[len(b)-n:]; utf8.RuneStart(rest[0]) {
-			if !utf8.FullRune(rest) {
-				return b[:len(b)-n]
-			}
-			break
-		}
-	}
-	return b
-}
-
-// LineAt returns the 1-based number of the line that contains the byte at offset at.
-func LineAt(b []byte, at int) int {
-	before := b[:at]
-	n := bytes.Count(before, []byte("\n"))
-	if n == 0 {
-		n = bytes.Count(before, []byte("\r"))
-	}
-	return n + 1
-}
+// lineAt returns the 1-based number of the line that contains the byte at offset at.
+func lineAt(text []byte, at int) int { return 1 + bytes.Count(text[:at], []byte("\n")) }
 
 // firstInvalid returns the offset of the first byte that is not valid UTF-8, or -1 if there is
 // none.
@@ -86,28 +73,6 @@ func firstInvalid(b []byte) int {
 		}
 		at += size
 	}
-}
-
-func hex(c byte) string {
-	const digits = "0123456789ABCDEF"
-	return string([]byte{digits[c>>4], digits[c&15]})
-}
-
-// normalizeNewlines replaces "\r\n" and "\r" with "\n".
-func normalizeNewlines(b []byte) []byte {
-	if bytes.IndexByte(b, '\r') < 0 {
-		return b
-	}
-	out := make([]byte, 0, len(b))
-	for i, c := range b {
-		switch {
-		case c != '\r':
-			out = append(out, c)
-		case i+1 == len(b) || b[i+1] != '\n':
-			out = append(out, '\n')
-		}
-	}
-	return out
 }
 
 // Spaces replaces every kind of Unicode space in text with " " and every kind of line break with
@@ -126,14 +91,10 @@ func Spaces(text string) string {
 	}, text)
 }
 
-// Word returns the contents of a single-line file, such as a token file. It trims leading and
-// trailing spaces and unprintable characters. It returns an error for an unprintable character
-// inside the line, because that would silently change the token.
-func Word(b []byte) (string, error) {
-	text, err := Decode(b)
-	if err != nil {
-		return "", err
-	}
+// Word returns the single line of a decoded text, such as a token. It trims leading and trailing
+// spaces and unprintable characters. It returns an error for an unprintable character inside the
+// line, because that would silently change the token.
+func Word(text []byte) (string, error) {
 	word := bytes.TrimFunc(text, func(r rune) bool { return r == ' ' || !strconv.IsPrint(r) })
 	for _, r := range string(word) {
 		switch {
@@ -141,8 +102,8 @@ func Word(b []byte) (string, error) {
 			return "", fmt.Errorf("the file has %d lines, but must have one",
 				1+bytes.Count(word, []byte("\n")))
 		case !strconv.IsPrint(r):
-			return "", fmt.Errorf("the line contains the invisible character U+%s%s: type the "+
-				"line again by hand", hex(byte(r>>8)), hex(byte(r)))
+			return "", fmt.Errorf("the line contains the invisible character %U: type the line "+
+				"again by hand", r)
 		}
 	}
 	return string(word), nil

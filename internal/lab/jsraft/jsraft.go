@@ -59,14 +59,11 @@ func version(text string) (int, bool) {
 	return n, true
 }
 
-// HasMarker reports whether a file starts with a marker comment such as "// raftarium api 1". The
-// file may be in UTF-8 or UTF-16, and the marker may be in upper or lower case. HasMarker accepts
-// any version number; the function New rejects an unsupported version.
-func HasMarker(file []byte) bool {
-	if text, err := textfile.Decode(file); err == nil {
-		file = text
-	}
-	_, ok := version(string(file))
+// HasMarker reports whether a decoded text starts with a marker comment such as
+// "// raftarium api 1", in upper or lower case. HasMarker accepts any version number; the function
+// New rejects an unsupported version.
+func HasMarker(text []byte) bool {
+	_, ok := version(string(text))
 	return ok
 }
 

@@ -3,7 +3,6 @@ package jsraft_test
 import (
 	"strings"
 	"testing"
-	"unicode/utf16"
 
 	"github.com/raftarium/raftarium/internal/lab/jsraft"
 	"github.com/raftarium/raftarium/internal/testenv"
@@ -90,16 +89,11 @@ func TestTheLargestFileRunsWithWindowsLineEndings(t *testing.T) {
 }
 
 func TestHasMarker(t *testing.T) {
-	wide := []byte{0xff, 0xfe}
-	for _, unit := range utf16.Encode([]rune("// raftarium api 1\r\n")) {
-		wide = append(wide, byte(unit), byte(unit>>8))
-	}
 	for text, want := range map[string]bool{
-		"// raftarium api 1\nclass Raft {}":     true,
-		"\ufeff  //Raftarium\u00a0 API\t2 \r\n": true,
-		"\n// raftarium api 1\n// caf\xe9":      true,
-		string(wide):                            true,
-		"":                                      false,
+		"// raftarium api 1\nclass Raft {}":       true,
+		"\ufeff  //Raftarium\u00a0 API\t2 \r\n":   true,
+		"\n// raftarium api 1\n// caf\xe9":        true,
+		"":                                        false,
 		"#!/usr/bin/env node\n// raftarium api 1": false,
 		"// uses the raftarium api 1":             false,
 	} {

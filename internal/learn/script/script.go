@@ -67,7 +67,7 @@ func Run(file []byte) *Result {
 		return r.refuse(1, tooLong)
 	}
 
-	r.Text = strings.ReplaceAll(string(plain), "\r\n", "\n")
+	r.Text = string(plain)
 	lines := strings.Split(r.Text, "\n")
 	r.Expectations = len(linesStartingWith(lines, "expect"))
 

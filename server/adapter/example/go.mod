@@ -42,4 +42,5 @@ require (
 	go.etcd.io/bbolt v1.3.5 // indirect
 	golang.org/x/sync v0.25.0 // indirect
 	golang.org/x/sys v0.51.0 // indirect
+	golang.org/x/text v0.45.0 // indirect
 )

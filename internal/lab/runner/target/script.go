@@ -133,7 +133,7 @@ func isScript(path string) bool {
 	if err != nil {
 		return false
 	}
-	text, err := textfile.Decode(textfile.Whole(content))
+	text, err := textfile.DecodeTruncated(content)
 	if err != nil {
 		text = content // BuildScript will report the encoding
 	}

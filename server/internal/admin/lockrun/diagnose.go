@@ -19,6 +19,7 @@ import (
 	"syscall"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
@@ -42,8 +43,9 @@ func (j *Job) checkCommand() error {
 		return j.cannotRun(err, j.lookupCause(err))
 	}
 	head, _ := readHead(path)
-	if cause := encodingCause(head); cause != "" {
-		return j.cannotRun(syscall.ENOEXEC, cause)
+	if hidesShebang(head) {
+		return j.cannotRun(syscall.ENOEXEC, "the script starts with a byte order mark (BOM) "+
+			"instead of #!; save it as UTF-8 without a BOM, and with LF line endings")
 	}
 	for _, name := range interpreters(head) {
 		if _, err := exec.LookPath(name); err != nil && !errors.Is(err, exec.ErrDot) {
@@ -211,22 +213,11 @@ func interpreterCause(head []byte, name string, err error) string {
 		"that line", name)
 }
 
-// encodingCause returns advice if a script's encoding hides its #! line, and otherwise "".
-func encodingCause(head []byte) string {
-	starts := func(prefix string) bool { return bytes.HasPrefix(head, []byte(prefix)) }
-	advice := "; save it as UTF-8 without a BOM"
-	if bytes.Contains(head, []byte("\r")) {
-		advice += ", and with LF line endings instead of CRLF"
-	}
-	switch {
-	case starts("\xef\xbb\xbf"):
-		return "the script starts with a byte order mark (BOM) instead of #!" + advice
-	case starts("\xff\xfe\x00\x00"), starts("\x00\x00\xfe\xff"):
-		return "the script is encoded as UTF-32" + advice
-	case starts("\xff\xfe"), starts("\xfe\xff"), starts("#\x00!\x00"), starts("\x00#\x00!"):
-		return "the script is encoded as UTF-16" + advice
-	}
-	return ""
+// hidesShebang reports whether a script's #! line follows a byte order mark, where the operating
+// system does not find it.
+func hidesShebang(head []byte) bool {
+	text, err := textfile.DecodeTruncated(head)
+	return err == nil && shebang(text) != "" && shebang(head) == ""
 }
 
 // formatCause explains why the operating system does not recognize a file as a program.
@@ -238,7 +229,7 @@ func formatCause(head []byte) string {
 		return "its #! line does not name an interpreter that this system can run"
 	case bytes.IndexByte(head, 0) >= 0:
 		return "it is not a program for this operating system and architecture (" + runtime.GOOS +
-			"/" + runtime.GOARCH + "), or it is damaged"
+			"/" + runtime.GOARCH + "), or it is damaged; a script must be saved as UTF-8"
 	case bytes.Contains(head, []byte("\n#!")),
 		bytes.HasPrefix(bytes.TrimSpace(head), []byte("#!")):
 		return "its #! line must be at the very start of the first line; remove what is before it"

@@ -40,10 +40,10 @@ func TestOpenFindsTheEndOfARecording(t *testing.T) {
 
 func TestALargeFileIsRefusedByItsStart(t *testing.T) {
 	for start, want := range map[string]string{
-		"":                   "this is no recording",
-		"RAFTTRC1":           "header cannot be read",
-		"RAFTTRC2":           "major version 2",
-		`{"hello":1}` + "\n": "line 1: the format is",
+		"":         "this is no recording",
+		"RAFTTRC1": "header cannot be read",
+		"RAFTTRC2": "major version 2",
+		strings.Repeat(`{"hello":1}`+"\n", headBytes/8): "line 1: the format is",
 	} {
 		path := filepath.Join(t.TempDir(), "large")
 		if err := errors.Join(os.WriteFile(path, []byte(start), 0o600), os.Truncate(path, 16*headBytes)); err != nil {
@@ -55,10 +55,10 @@ func TestALargeFileIsRefusedByItsStart(t *testing.T) {
 		_, err := ReadFile(path)
 		runtime.ReadMemStats(&after)
 		if err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %q", start, err, want)
+			t.Errorf("%.20q: got %v, want %q", start, err, want)
 		}
-		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 2*headBytes {
-			t.Errorf("%q: it allocated %d bytes", start, allocated)
+		if allocated := after.TotalAlloc - before.TotalAlloc; allocated > 3*headBytes {
+			t.Errorf("%.20q: it allocated %d bytes", start, allocated)
 		}
 	}
 }

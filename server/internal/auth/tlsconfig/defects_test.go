@@ -50,7 +50,6 @@ func TestPEMFilesAreReadHoweverTheyWereSaved(t *testing.T) {
 			return "  " + strings.ReplaceAll(s, "\n",
 				" \n\t")
 		},
-		"Latin-1 comment": func(s string) string { return bom + "# Z\xfcrich\n" + s },
 		"concatenated": func(s string) string {
 			return bom + "-----BEGIN OTHER-----\nAAAA\n-----END OTHER-----" + bom + s
 		},
@@ -97,6 +96,7 @@ func TestDefectsAreCalledByTheirName(t *testing.T) {
 		{withKey("BEGIN PRIVATE KEY-----\n", "BEGIN PRIVATE KEY-----\nProc-Type: 4,ENCRYPTED\n"+
 			"DEK-Info: AES-128-CBC,00\n\n"), "is encrypted"},
 		{withKey("-----END PRIVATE KEY-----", ""), "incomplete"},
+		{withKey("-----BEGIN", "# Z\xfcrich\n-----BEGIN"), "line 1 has the byte 0xFC"},
 		{withKey("PRIVATE", "PUBLIC"), "holds no private key"},
 	} {
 		i, err := Load(test.files, false, quiet)

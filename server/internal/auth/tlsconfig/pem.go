@@ -34,13 +34,13 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		return nil, &FileError{part, path, err}
 	}
 
-	// A decoding error is not fatal yet. The PEM blocks may be intact even if the comments around
-	// them use an unknown encoding.
-	text, encodingErr := textfile.Decode(b)
-	if encodingErr != nil {
-		text = b
+	text, err := textfile.Decode(b)
+	if err != nil {
+		return nil, &FileError{part, path, fmt.Errorf("it must be text in PEM form, but %w", err)}
 	}
 
+	// pem.Decode silently skips a block whose BEGIN is not at the start of a line. That would drop
+	// an authority from a bundle.
 	var rest []byte
 	spaced := strings.ReplaceAll(textfile.Spaces(string(text)), "-----BEGIN", "\n-----BEGIN")
 	for line := range strings.Lines(spaced) {
@@ -62,8 +62,6 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		return blocks, nil
 	case strings.Contains(spaced, "-----BEGIN"):
 		err = errors.New("its PEM block is incomplete or damaged")
-	case encodingErr != nil && strings.Contains(strings.ReplaceAll(spaced, "\x00", ""), "BEGIN"):
-		err = encodingErr
 	default:
 		err = errors.New("it must be in PEM form, which begins with -----BEGIN")
 	}
