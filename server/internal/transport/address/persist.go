@@ -3,10 +3,7 @@ package address
 import (
 	"cmp"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"io"
-	"io/fs"
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/raft"
@@ -184,21 +181,5 @@ func (n *bookFile) read() ([]byte, error) {
 	if n.fs == nil {
 		return nil, nil
 	}
-	f, err := n.fs.Open(filepath.Join(n.dir, fileName))
-	if errors.Is(err, fs.ErrNotExist) {
-		return nil, nil
-	}
-	if err != nil {
-		return nil, err
-	}
-	size, err := f.Size()
-	if err == nil && size > maxFileSize {
-		err = fmt.Errorf("%s has %d bytes; at most %d are allowed", fileName, size,
-			maxFileSize)
-	}
-	if err != nil {
-		return nil, errors.Join(err, f.Close())
-	}
-	text, err := io.ReadAll(io.NewSectionReader(f, 0, size))
-	return text, errors.Join(err, f.Close())
+	return metafile.Read(n.fs, filepath.Join(n.dir, fileName), maxFileSize)
 }
