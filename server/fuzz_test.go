@@ -158,7 +158,7 @@ func honest(t *testing.T, r *http.Request, w *httptest.ResponseRecorder) {
 func FuzzPeer(f *testing.F) {
 	s := alone(f)
 	hello := PeerHello{Version: peers.Version, Group: uint64(s.cfg.Raft.Group), Cluster: s.cfg.Cluster,
-		From: 2, Boot: 1, Address: "127.0.0.1:1", Addresses: map[raft.NodeID]string{3: "127.0.0.1:2"}}
+		From: 2, Boot: 1, Process: 1, Address: "127.0.0.1:1", Addresses: map[raft.NodeID]string{3: "127.0.0.1:2"}}
 	good, err := json.Marshal(hello)
 	if err != nil {
 		f.Fatal(err)

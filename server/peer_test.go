@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"sync"
 	"testing"
@@ -50,7 +51,7 @@ type (
 
 func (c *cluster) hello() server.PeerHello {
 	return server.PeerHello{Version: 1, Group: uint64(server.GroupOf(c.uuid)), Cluster: c.uuid,
-		From: 2, Boot: 7}
+		From: 2, Boot: 7, Process: 1}
 }
 
 func (c *cluster) message() raft.Message {
@@ -122,6 +123,63 @@ func TestBadPeersAreRefusedWithASentence(t *testing.T) {
 				t.Errorf("wanted a refusal that says %q, got %v", test.says, err)
 			}
 		})
+	}
+}
+
+func TestAPeerFromBeforeRelease010IsRefused(t *testing.T) {
+	t.Parallel()
+	const advice = "runs a release before 0.10; upgrade all servers to 0.12"
+	log := heard{records: make(chan slog.Record, 10), text: "S2 " + advice}
+	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Log = slog.New(log) })
+	c.leader()
+
+	// Like an old server, S2 accepts the connections of S1.
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := websocket.Accept(w, r, nil)
+		for err == nil {
+			_, _, err = conn.Read(r.Context())
+		}
+	}))
+	defer old.Close()
+	address := old.Listener.Addr().String()
+	c.changed(1, `{"learn":[2],"addresses":{"2":"`+address+`"}}`)
+
+	greet := func(h hello) *websocket.Conn {
+		text, _ := json.Marshal(h)
+		conn := c.dial(t.Context(), 1, "/v1/peer?from=2")
+		if err := conn.Write(t.Context(), websocket.MessageText, text); err != nil {
+			t.Fatal(err)
+		}
+		return conn
+	}
+	h := c.hello()
+	h.Process, h.Level, h.Record = 0, 4, &wire.Record{Machine: "ledger", HasData: true}
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	for range 3 {
+		_, _, err := greet(h).Read(ctx)
+		closed, _ := errors.AsType[websocket.CloseError](err)
+		if !strings.Contains(closed.Reason, advice) {
+			t.Fatalf("the connection ends with %v, want a refusal", err)
+		}
+	}
+
+	c.until("the refusal is logged", func() bool { return len(log.records) > 0 })
+	c.until("the status shows the refusal", func() bool {
+		return strings.Contains(c.member(1, 2).Unreachable, advice)
+	})
+	if strings.Contains(c.must(1, "GET", "/metrics", "").body, `feature_level{peer="S2"}`) {
+		t.Error("the level in the refused hello was recorded")
+	}
+	if status := c.must(1, "GET", "/v1/status", "").body; strings.Contains(status, "mismatches") {
+		t.Errorf("the record in the refused hello was compared: %s", status)
+	}
+
+	greet(c.hello())
+	c.until("the upgraded peer is accepted", func() bool { return c.member(1, 2).Unreachable == "" })
+	c.shutdown(1)
+	if n := len(log.records); n != 1 {
+		t.Errorf("three refusals were logged %d times, want once", n)
 	}
 }
 

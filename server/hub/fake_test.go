@@ -89,7 +89,7 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer conn.CloseNow()
 	if !n.deaf {
-		conn.CloseRead(r.Context())
+		go discard(r.Context(), conn)
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
@@ -106,6 +106,15 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	select {
 	case <-s.over:
 	case <-n.over:
+	}
+}
+
+// discard reads until the connection closes. That answers pings, and ignores the hub's texts.
+func discard(ctx context.Context, conn *websocket.Conn) {
+	for {
+		if _, _, err := conn.Read(ctx); err != nil {
+			return
+		}
 	}
 }
 

@@ -37,7 +37,6 @@ type ingest struct {
 	// signs counts the signs of life, and where we are: it is odd while a frame is handed over.
 	signs atomic.Uint64
 	pace  chan struct{} // has something when the node must be told whether the hub has viewers
-	calms bool          // the node's version listens for that
 	// These belong to the hub's loop.
 	up    bool
 	lost  raft.Time      // when the stream was lost
@@ -158,7 +157,6 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 			in.member.Address, err)
 	}
 	conn.SetReadLimit(wire.MaxStream)
-	in.calms = res.Header.Get(wire.HeaderCalm) != ""
 	in.paceChanged()
 	if err := in.readHeader(ctx, conn); err != nil {
 		_ = conn.Close(websocket.StatusPolicyViolation, "the event stream was refused")
@@ -219,9 +217,6 @@ func (in *ingest) watch(ctx context.Context, conn *websocket.Conn) {
 		select {
 		case <-t.C:
 		case <-in.pace:
-			if !in.calms {
-				continue
-			}
 			text := wire.StreamCalm
 			switch {
 			case in.hub.whole.Load():

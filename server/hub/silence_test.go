@@ -71,7 +71,7 @@ func TestAnIdleNodeIsSilentOnlyWhileItAnswersNoPings(t *testing.T) {
 	first.send(first.keyFrame(1, 1))
 	second.send(second.keyFrame(1, 1))
 	v.until("S2 is silent", func() bool { return v.node(2).Silent })
-	second.conn.CloseRead(t.Context())
+	go discard(t.Context(), second.conn)
 	v.until("S2 responds", func() bool { return !v.node(2).Silent })
 	if v.place(func(ev *trace.Event) bool { return ev.Body == trace.Silent{Node: 1} }) >= 0 {
 		t.Error("S1 was shown as silent")

@@ -15,10 +15,7 @@ type Record struct {
 	// HasData is false until the server has a log entry or a snapshot.
 	HasData bool `json:"hasData"`
 	// Members are the servers that a server with data takes for the current members, sorted.
-	// Release 0.7 announces none.
 	Members []raft.NodeID `json:"members,omitempty"`
-
-	// Release 0.8 and earlier announce none of the following fields.
 
 	// Waiting is true if the server does not campaign, because others may have data that it lacks.
 	Waiting bool `json:"waiting,omitempty"`
@@ -32,8 +29,6 @@ type Record struct {
 	// New is true if an operator has confirmed that this empty group is new; see GroupRequest.
 	New bool `json:"new,omitempty"`
 
-	// Release 0.9 and earlier announce neither of the following fields.
-
 	// Memory is true if the server uses the memory store, so that no volume can have its data.
 	Memory bool `json:"memory,omitempty"`
 	// Stranded is true for a learner with data that does not take over although no voter can lead.
@@ -45,7 +40,7 @@ type Mismatch struct {
 	Peer raft.NodeID `json:"peer"` // 0 if Text explains why there is no leader
 	// Refused is true if the two servers ignore each other's messages.
 	Refused bool `json:"refused"`
-	// Empty is true if one of the two has no data. Release 0.7 does not report that.
+	// Empty is true if one of the two has no data.
 	Empty bool `json:"empty,omitempty"`
 	// Text names both sides, and says how to resolve the difference.
 	Text string `json:"text"`

@@ -12,7 +12,7 @@ const (
 	HeaderForwarded = "X-Raftarium-Forwarded" // passed on by that member; it is not passed on again
 	HeaderSince     = "X-Raftarium-Since"     // a committed index from before the first attempt
 	// HeaderCluster is Metadata.Cluster. Responses have it, and a request that has another value is
-	// refused. Releases 0.1 and 0.2 neither send nor check it.
+	// refused.
 	HeaderCluster = "X-Raftarium-Cluster"
 )
 
@@ -46,23 +46,23 @@ type Metadata struct {
 	Cut     *Cut           `json:"cut,omitempty"` // the links that are cut at this server
 	Failed  string         `json:"failed,omitempty"`
 	// Record is the server's record of its cluster, and Mismatches are the differences from the
-	// records of its peers. Release 0.6 and earlier report neither.
+	// records of its peers.
 	Record     *Record    `json:"record,omitempty"`
 	Mismatches []Mismatch `json:"mismatches,omitempty"`
 	// Cuts lists the injected cuts at this server, both those in Cut and the expiring ones.
-	// 'raftarium run' lists the cuts of its page. Release 0.7 and earlier report only Cut.
+	// 'raftarium run' lists the cuts of its page.
 	Cuts []CutLink `json:"cuts,omitempty"`
-	// CutState is nil without --allow-faults, and for release 0.8 and earlier.
+	// CutState is nil without --allow-faults.
 	CutState *CutState `json:"cutState,omitempty"`
 	// AllowFaults reports whether the server accepts injected faults. It is nil for 'raftarium
-	// run', and for release 0.7 and earlier, which have no expiring cuts.
+	// run'.
 	AllowFaults *bool `json:"allowFaults,omitempty"`
 	// Digests has the hexadecimal raft.Digest of the log up to its last index, and up to each index
-	// that the request names in the parameter digest. Release 0.8 and earlier report none.
+	// that the request names in the parameter digest.
 	Digests map[raft.Index]string `json:"digests,omitempty"`
 	// Known lists the IDs of the current and removed servers that this server knows of. 'raftarium
 	// run' lists all IDs up to the highest one assigned. If Known is nil, clients must assume that
-	// any ID may have been used. Release 0.9 and earlier do not report it.
+	// any ID may have been used.
 	Known []raft.NodeID `json:"known,omitempty"`
 }
 
@@ -116,13 +116,12 @@ type NodeStatus struct {
 	// running, so that it loses its data when it stops.
 	LogDeleted bool `json:"logDeleted,omitempty"`
 	// Observations is the server's report on itself, for 'raftarium status'. Its format is
-	// internal. Release 0.11 and earlier do not send it.
+	// internal.
 	Observations string `json:"observations,omitempty"`
 	// ConfigIndex is the index of the entry or snapshot that holds the server's configuration, or 0
-	// for the initial voters. Release 0.7 and earlier, and 'raftarium run', do not report it.
+	// for the initial voters. 'raftarium run' does not report it.
 	ConfigIndex *raft.Index `json:"configIndex,omitempty"`
-	// LastTerm is the term of the entry at LastIndex. Release 0.8 and earlier, and 'raftarium run',
-	// do not report it.
+	// LastTerm is the term of the entry at LastIndex. 'raftarium run' does not report it.
 	LastTerm raft.Term `json:"lastTerm,omitempty"`
 }
 

@@ -13,9 +13,9 @@ import (
 // MaxStream is the longest frame of a node's own stream, in bytes.
 const MaxStream = 8 << 20
 
-// A server that answers /v1/stream with HeaderCalm accepts one of these texts from the hub. After
-// StreamCalm it sends events of normal operation in fewer frames. Under load it leaves events out,
-// but not after StreamAll; older servers take that for StreamLive, and always send everything.
+// A server accepts one of these texts from the hub on /v1/stream. After StreamCalm it sends events
+// of normal operation in fewer frames. Under load it leaves events out, but not after StreamAll.
+// A hub of release 0.12 sends the texts only if the server's response has HeaderCalm.
 const (
 	HeaderCalm = "X-Raftarium-Calm"
 	StreamCalm = "calm"
@@ -25,7 +25,7 @@ const (
 
 // HeaderPast in a hub's request for /v1/stream asks for the important events that the server has
 // kept: one text message after the header, with a line of JSON for each. Later text messages have
-// the events to which the server has added measurements. Older servers send none.
+// the events to which the server has added measurements.
 const HeaderPast = "X-Raftarium-Past"
 
 // clockSize is what each frame of a node's stream begins with: the node's clock, in microseconds

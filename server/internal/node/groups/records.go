@@ -78,10 +78,6 @@ func (s *Set) announce(h *peers.Hello) {
 	}
 }
 
-// incarnationOf returns a number that changes whenever the sender of h restarts. It includes the
-// boot number because release 0.9 and earlier do not send Process.
-func incarnationOf(h *peers.Hello) uint32 { return h.Boot ^ h.Process }
-
 // meet passes the records in a peer's hello to the groups. It skips an additional group whose
 // record is unchanged, because a peer repeats the records of all groups whenever one of them
 // changes.
@@ -89,16 +85,16 @@ func (s *Set) meet(h *peers.Hello) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	last := s.hellos[h.From]
-	restarted := last == nil || incarnationOf(last) != incarnationOf(h)
+	restarted := last == nil || last.Process != h.Process
 	if !restarted && h.Serial < last.Serial {
 		return // a newer hello has already arrived on another connection
 	}
 	s.hellos[h.From] = h
-	s.first.node.Meet(h.From, incarnationOf(h), founders.WithGroups(h.Record, h.GroupRecords))
+	s.first.node.Meet(h.From, h.Process, founders.WithGroups(h.Record, h.GroupRecords))
 	for _, g := range s.additional {
 		if record := h.GroupRecords[g.name]; restarted ||
 			!reflect.DeepEqual(record, last.GroupRecords[g.name]) {
-			g.node.Meet(h.From, incarnationOf(h), record)
+			g.node.Meet(h.From, h.Process, record)
 		}
 	}
 }

@@ -68,7 +68,7 @@ type Set struct {
 // service. It does no I/O.
 func New(cfg *Config, service *api.Service) *Set {
 	s := &Set{first: &group{name: wire.FirstGroup, cfg: *cfg, api: service},
-		hellos: map[raft.NodeID]*peers.Hello{}, process: rand.Uint32(),
+		hellos: map[raft.NodeID]*peers.Hello{}, process: max(rand.Uint32(), 1),
 		loggedStartFailure: map[string]time.Time{},
 		log:                cfg.Node.Log.With("node", cfg.Node.Raft.ID.String())}
 	s.first.cfg.Node.Budget = diskspace.NewBudget(int64(testhook.MiB))
@@ -223,7 +223,7 @@ func (s *Set) insert(g *group) {
 	i, _ := slices.BinarySearchFunc(s.additional, g.name, byName)
 	s.additional = slices.Insert(s.additional, i, g)
 	for _, h := range s.hellos {
-		g.node.Meet(h.From, incarnationOf(h), h.GroupRecords[g.name])
+		g.node.Meet(h.From, h.Process, h.GroupRecords[g.name])
 	}
 	if g.node.View().Founded {
 		s.first.node.RecordGroup(g.name)

@@ -5,7 +5,6 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -137,7 +136,7 @@ func (n *Node) Mismatches() (all []wire.Mismatch) {
 
 // MemberStatus returns a member's address and, if the member is unreachable or refused, the reason.
 func (n *Node) MemberStatus(id raft.NodeID) wire.MemberStatus {
-	m := peers.Status(n.Peers.Book, n.id, id)
+	m := n.Peers.Status(id)
 	if m.Unreachable == "" {
 		m.Unreachable = n.mismatchWith(id)
 	}

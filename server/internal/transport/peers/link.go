@@ -198,9 +198,7 @@ func (l *link) connectAndSend(ctx context.Context) error {
 	err = conn.Write(context.Background(), websocket.MessageText, l.peers.hello())
 	l.hello.Store(nil) // a message of an earlier process may have raced with the disconnect
 	l.up.Store(err == nil)
-	if resp.Header.Get(headerLanes) == priorityLane {
-		defer l.startPriorityLane(ctx)()
-	}
+	defer l.startPriorityLane(ctx)()
 
 	stable := time.After(stableAfter)
 	for err == nil {

@@ -18,6 +18,7 @@ import (
 	"log/slog"
 	"net"
 	"net/http"
+	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -53,19 +54,18 @@ type Hello struct {
 	Address   string                 `json:"address,omitempty"`
 	Addresses map[raft.NodeID]string `json:"addresses,omitempty"`
 	// Record is the sender's record of its cluster. GroupRecords holds those of the additional
-	// groups, by name. Release 0.6 and earlier send neither, and 0.7 omits groups from the catalog.
+	// groups, by name.
 	Record       *wire.Record            `json:"record,omitempty"`
 	GroupRecords map[string]*wire.Record `json:"groupRecords,omitempty"`
 	// Process is a random number that the sender chooses at startup. It lets the receiver detect a
 	// restart even if Boot repeats, which can happen after the sender loses its data directory.
-	// Release 0.9 and earlier do not send it.
+	// A hello without it is refused; see errOutdated.
 	Process uint32 `json:"process,omitempty"`
 	// Serial is a sequence number that starts again at 1 after a restart. Hellos on different
 	// connections can arrive out of order, and the receiver ignores the records of the older one.
-	// Release 0.9 and earlier do not send it.
 	Serial uint64 `json:"serial,omitempty"`
 	// Stopping is set once the sender has begun a clean shutdown. It is only used to describe that
-	// to operators. Release 0.11 and earlier do not send it.
+	// to operators.
 	Stopping bool `json:"stopping,omitempty"`
 }
 
@@ -104,6 +104,7 @@ type Peers struct {
 	inbound         connections // inbound main connections
 	inboundPriority connections // inbound priority connections
 	shutdowns       shutdowns
+	outdated        sync.Map // the IDs of the peers whose last hello caused errOutdated
 
 	// Once the node loop is running, only it may access these fields.
 	Cut    map[raft.NodeID]bool // peers whose outgoing messages are dropped (fault injection)
@@ -145,14 +146,17 @@ func decodeHello(b []byte) (h Hello, err error) {
 }
 
 // Status returns a member's address and, if the member is unreachable, the reason.
-func Status(book *address.Book, self, id raft.NodeID) wire.MemberStatus {
-	m := wire.MemberStatus{ID: id, Name: id.String(), Address: book.Address(id)}
-	switch err := book.LastError(id); {
-	case id == self:
+func (p *Peers) Status(id raft.NodeID) wire.MemberStatus {
+	m := wire.MemberStatus{ID: id, Name: id.String(), Address: p.Book.Address(id)}
+	_, isOutdated := p.firstGroup().outdated.Load(id)
+	switch err := p.Book.LastError(id); {
+	case id == p.Self.From:
 	case m.Address == "":
 		m.Unreachable = "its address is not known"
 	case err != nil:
 		m.Unreachable = DescribeError(err)
+	case isOutdated:
+		m.Unreachable = "it " + errOutdated.Error()
 	}
 	return m
 }

@@ -15,8 +15,8 @@ import (
 
 // On a slow network, one large message can take longer than an election timeout and blocks
 // everything after it (head-of-line blocking). Priority messages therefore use a second connection
-// to each peer, the priority lane. A peer advertises support in the handshake with headerLanes.
-// Older peers receive all messages on the main connection.
+// to each peer, the priority lane. Release 0.12 opens it only if the response to its handshake has
+// headerLanes.
 const (
 	headerLanes  = "Raftarium-Lanes"
 	priorityLane = "prompt"

@@ -20,71 +20,57 @@ import (
 )
 
 // TestAVoteArrivesWhileALargeMessageIsStuck uses a peer that stops reading its main connection
-// after the hello. It also covers an older peer that has no priority connection.
+// after the hello.
 func TestAVoteArrivesWhileALargeMessageIsStuck(t *testing.T) {
-	votes, greeted := make(chan raft.Message, 1), make(chan string, 9)
-	over := make(chan struct{})
-	for _, lanes := range []string{priorityLane, ""} {
-		peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-			if lanes != "" {
-				w.Header().Set(headerLanes, lanes)
-			}
-			conn, err := websocket.Accept(w, r, nil)
+	votes, over := make(chan raft.Message, 1), make(chan struct{})
+	peer := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		conn, err := websocket.Accept(w, r, nil)
+		if err != nil {
+			return
+		}
+		defer conn.CloseNow()
+		_, _, _ = conn.Read(r.Context()) // the hello
+		if r.URL.Query().Get("lane") != priorityLane {
+			<-over
+			return
+		}
+
+		for {
+			_, b, err := conn.Read(r.Context())
 			if err != nil {
 				return
 			}
-			defer conn.CloseNow()
-			conn.SetReadLimit(2 << 20)
-			_, _, _ = conn.Read(r.Context())
-			greeted <- r.URL.Query().Get("lane")
-			if lanes != "" && r.URL.Query().Get("lane") == "" {
-				<-over
-				return
+			if m, err := trace.DecodeMessage(b); err == nil && m.Body.Kind() == raft.KindRequestVote {
+				votes <- m
 			}
-			for {
-				_, b, err := conn.Read(r.Context())
-				if err != nil {
-					return
-				}
-				if m, err := trace.DecodeMessage(b); err == nil && m.Body.Kind() == raft.KindRequestVote {
-					votes <- m
-				}
-			}
-		}))
-		nothing := func(*raft.Message) {}
-		log := slog.New(slog.DiscardHandler)
-		address := strings.TrimPrefix(peer.URL, "http://")
-		p := &Peers{Self: Hello{From: 1}, Log: log, OnLost: nothing, OnUnsent: nothing,
-			OnPingTimeout: func(raft.NodeID) {}, OnDisconnect: func() {}, Forward: NewForwarder(nil, nil),
-			Book: book.New(1, log, nil, "", func() {}, nil, nil)}
-		l := p.newLink(2, address)
-		ctx, stop := context.WithCancel(context.Background())
-		ended := make(chan struct{})
-		go func() { l.run(ctx); close(ended) }()
-		connections := <-greeted
-		if lanes != "" { // the priority connection's hello may arrive first
-			connections += <-greeted
 		}
-		if connections != lanes {
-			t.Errorf("the connections are for %q, not %q", connections, lanes)
-		}
-		for !l.up.Load() || l.priorityUp.Load() != (lanes != "") {
-			timeutil.Sleep(ctx, 1)
-		}
-		for i := range 16 { // enough to overflow the socket buffers
-			e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}
-			l.enqueue(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
-		}
-		l.enqueue(raft.Message{From: 1, To: 2, Term: 7, Body: &raft.RequestVote{ForTerm: 7}})
-		if m := <-votes; m.Term != 7 {
-			t.Errorf("it got %+v", m)
-		}
-		if lanes != "" {
-			close(over)
-		}
-		stop()
-		<-ended
-		peer.Close()
+	}))
+	defer peer.Close()
+
+	nothing := func(*raft.Message) {}
+	log := slog.New(slog.DiscardHandler)
+	p := &Peers{Self: Hello{From: 1}, Log: log, OnLost: nothing, OnUnsent: nothing,
+		OnPingTimeout: func(raft.NodeID) {}, OnDisconnect: func() {}, Forward: NewForwarder(nil, nil),
+		Book: book.New(1, log, nil, "", func() {}, nil, nil)}
+	l := p.newLink(2, strings.TrimPrefix(peer.URL, "http://"))
+
+	ctx, stop := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { l.run(ctx) })
+	defer running.Wait()
+	defer stop()
+	defer close(over)
+
+	for !l.priorityUp.Load() {
+		timeutil.Sleep(ctx, time.Millisecond)
+	}
+	for i := range 16 { // enough to overflow the socket buffers
+		e := []raft.Entry{{Index: raft.Index(i + 1), Data: make([]byte, 1<<20)}}
+		l.enqueue(raft.Message{Body: &raft.AppendEntries{PrevIndex: raft.Index(i), Entries: e}})
+	}
+	l.enqueue(raft.Message{From: 1, To: 2, Term: 7, Body: &raft.RequestVote{ForTerm: 7}})
+	if m := <-votes; m.Term != 7 {
+		t.Errorf("it got %+v", m)
 	}
 }
 
@@ -98,7 +84,6 @@ func TestAVoteUsesTheIdleMainConnectionAfterThePriorityLaneFails(t *testing.T) {
 			return
 		}
 
-		w.Header().Set(headerLanes, priorityLane)
 		conn, err := websocket.Accept(w, r, nil)
 		if err != nil {
 			return

@@ -32,10 +32,10 @@ const (
 // helloTimeout is how long a peer may take to send its hello after connecting.
 const helloTimeout = 5 * time.Second
 
-// legacyQuiescence is the prefix of the text frames with which older servers negotiate quiescence.
-// This server ignores those frames. That is safe: an older leader quiesces only if every member
-// agrees, so it just keeps sending heartbeats.
-var legacyQuiescence = []byte(`{"rest":`)
+// errOutdated is why a peer whose hello lacks Process is refused. With the peer's name before it,
+// the text must fit into the 123 bytes of a websocket's close reason.
+var errOutdated = errors.New("runs a release before 0.10; upgrade all servers to 0.12 before you " +
+	"upgrade any to a later release")
 
 var errShutdown = errors.New("the server is shutting down")
 
@@ -57,6 +57,9 @@ func (p *Peers) Greet(h Hello) error {
 		return fmt.Errorf("%v sent the addresses of %d servers; at most %d are allowed", h.From,
 			len(h.Addresses), address.MaxServers)
 	}
+	if err := p.checkRelease(&h); err != nil {
+		return err
+	}
 	if err := checkRecords(&h); err != nil {
 		return err
 	}
@@ -75,6 +78,20 @@ func (p *Peers) Greet(h Hello) error {
 	}
 	p.Book.Learn(h.Addresses, address.FromGossip)
 	return nil
+}
+
+// checkRelease returns an error if a hello is from a release that is too old, and records the
+// result for Status.
+func (p *Peers) checkRelease(h *Hello) error {
+	if h.Process != 0 {
+		p.outdated.Delete(h.From)
+		return nil
+	}
+
+	if p.Book.Address(h.From) != "" { // the Book's capacity also bounds this set
+		p.outdated.Store(h.From, true)
+	}
+	return fmt.Errorf("%v %w", h.From, errOutdated)
 }
 
 // checkRecords returns an error if a hello has a list of servers that no server can have.
@@ -124,7 +141,7 @@ func (p *Peers) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// Older servers do not send the "to" parameter.
+	// A request without "to" continues to the hello, whose refusal explains how to upgrade.
 	to, err := strconv.ParseUint(r.URL.Query().Get("to"), 10, 32)
 	if err == nil && raft.NodeID(to) != p.Self.From {
 		p.Meter.WriteError(w, &respond.Problem{Status: http.StatusMisdirectedRequest,
@@ -211,9 +228,6 @@ func (p *Peers) read(conn *websocket.Conn, keepalive *wsconn.Keepalive, from raf
 		}
 
 		if t != websocket.MessageBinary {
-			if bytes.HasPrefix(buf.Bytes(), legacyQuiescence) {
-				continue
-			}
 			if err := p.updateHello(&h, buf.Bytes(), local); err != nil {
 				return err
 			}

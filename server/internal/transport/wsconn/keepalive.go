@@ -77,9 +77,7 @@ const (
 // connection after about three seconds, because queued messages are waiting for a new connection.
 func ForSender() *Keepalive { return &Keepalive{role: sender, interval: PingInterval} }
 
-// ForReceiver returns a Keepalive for the end that reads from a ForSender connection. It never
-// times out a sender that does not ping. Such a sender is an older version, whose pongs may be
-// delayed by its own data.
+// ForReceiver returns a Keepalive for the end that reads from a ForSender connection.
 func ForReceiver() *Keepalive { return &Keepalive{role: receiver, interval: PingInterval} }
 
 // ForServer returns a Keepalive for the end that accepts the connection and sends most of the data,
@@ -153,7 +151,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 	t := time.NewTicker(h.interval)
 	defer t.Stop()
 
-	if h.role == sender { // an early ping shows the receiver that this sender supports pings
+	if h.role == sender { // a receiver of release 0.12 does not ping before it has been pinged
 		pings.Go(func() { h.ping(ctx, conn) })
 	}
 	if h.beats { // the page starts its own timeout at the first one
@@ -174,7 +172,7 @@ func (h *Keepalive) Watch(ctx context.Context, conn *websocket.Conn) bool {
 
 		// A streamer sends no pings, because its client may read slowly, and the websocket library
 		// closes the connection if a ping is blocked for too long.
-		if h.role != streamer && (h.role != receiver || h.pinged.Load()) {
+		if h.role != streamer {
 			pings.Go(func() { h.ping(ctx, conn) })
 		}
 		if h.beats {
@@ -196,8 +194,8 @@ func (h *Keepalive) maxMissed() int {
 
 // timeoutSuspended reports whether a lack of traffic is expected, and so must not cause a timeout.
 func (h *Keepalive) timeoutSuspended() bool {
-	needsFirstPing := h.role == receiver || h.role == streamer
-	return h.busy.Load() || (needsFirstPing && !h.pinged.Load())
+	awaitsFirstPing := h.role == streamer && !h.pinged.Load()
+	return h.busy.Load() || awaitsFirstPing
 }
 
 func (h *Keepalive) ping(ctx context.Context, conn *websocket.Conn) {

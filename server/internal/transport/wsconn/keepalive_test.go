@@ -71,13 +71,17 @@ func await(t *testing.T, h *Keepalive, n uint64) {
 
 func TestAnUnresponsivePeerIsDisconnected(t *testing.T) {
 	t.Parallel()
-	for name, h := range map[string]*Keepalive{"sender": ForSender(), "server": ForServer()} {
-		conn, _ := pair(t, h, ForReceiver())
-		over := read(conn)
-		if !h.Watch(context.Background(), conn) {
-			t.Errorf("a %s keeps a connection on which nothing is heard", name)
-		}
-		<-over
+	for name, h := range map[string]*Keepalive{"sender": ForSender(), "server": ForServer(),
+		"receiver": ForReceiver()} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			conn, _ := pair(t, h, ForReceiver())
+			over := read(conn)
+			if !h.Watch(context.Background(), conn) {
+				t.Error("it keeps a connection on which nothing is heard")
+			}
+			<-over
+		})
 	}
 }
 
@@ -108,7 +112,6 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	h, receiver := ForSender(), ForReceiver()
 	conn, other := pair(t, h, receiver)
 	receiver.SetBusy(true)
-	receiver.pinged.Store(true) // simulate a receiver that read one ping and then stalled
 	mine := read(conn)
 	ctx, stop := context.WithCancel(context.Background())
 	dead := make(chan bool, 2)
@@ -123,24 +126,18 @@ func TestPingsOfTheReceiverAreEnough(t *testing.T) {
 	<-mine
 }
 
-func TestReceiverKeepsASenderThatNeverPings(t *testing.T) {
+func TestAStreamTimesOutOnlyAfterTheFirstPing(t *testing.T) {
 	testenv.SkipIfShort(t) // waits for the timeout of a ping
 	t.Parallel()
-	for _, h := range []*Keepalive{ForReceiver(), ForStream()} {
-		leavesAlone(t, h)
-	}
-}
-
-func leavesAlone(t *testing.T, receiver *Keepalive) {
-	conn, other := pair(t, &Keepalive{}, receiver)
+	h := ForStream()
+	_, conn := pair(t, &Keepalive{}, h)
 	ctx, stop := context.WithTimeout(context.Background(), (maxMissedSlow+2)*quick)
 	defer stop()
-	if receiver.Watch(ctx, other) {
-		t.Error("it closed the connection of a sender that does not ping")
+	if h.Watch(ctx, conn) {
+		t.Error("it closed the connection of a client that has never pinged")
 	}
-	receiver.OnPing(context.Background(), nil)
-	if !receiver.Watch(context.Background(), other) {
-		t.Error("it keeps the connection of a sender that pings no more")
+	h.OnPing(context.Background(), nil)
+	if !h.Watch(context.Background(), conn) {
+		t.Error("it keeps the connection of a client that has stopped pinging")
 	}
-	_ = conn
 }
