@@ -1,6 +1,7 @@
 package server_test
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"os"
@@ -8,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/coder/websocket"
 
@@ -15,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
@@ -32,25 +35,66 @@ func (c *cluster) restartWithoutS3() {
 	}
 }
 
+// knowsLevelOfS3 reports whether S1 and S2 have both learned that S3 has the given level.
+func (c *cluster) knowsLevelOfS3(level string) bool {
+	line := `feature_level{peer="S3"} ` + level
+	return strings.Contains(c.must(1, "GET", "/metrics", "").body, line) &&
+		strings.Contains(c.must(2, "GET", "/metrics", "").body, line)
+}
+
+func TestAMemberThatNeverStartedBlocksNoWrite(t *testing.T) {
+	t.Parallel()
+	for name, write := range map[string]func(context.Context, *client.Client) error{
+		"lock": func(ctx context.Context, cl *client.Client) error {
+			lock, err := cl.Lock(ctx, "k", time.Hour)
+			if err != nil {
+				return err
+			}
+			return lock.Unlock(ctx)
+		},
+		"TTL": func(ctx context.Context, cl *client.Client) error {
+			_, err := cl.PutTTL(ctx, "k", nil, time.Hour)
+			return err
+		},
+		"batch": func(ctx context.Context, cl *client.Client) error {
+			_, err := cl.Write(ctx, machine.Write{Key: "k"}, machine.Write{Key: "l"})
+			return err
+		},
+		"put if absent": func(ctx context.Context, cl *client.Client) error {
+			_, err := cl.Create(ctx, "k", nil)
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := newCluster(t, 0, nil)
+			c.listenFor(1, 2, 3)
+			_ = c.listen[3].Close()
+			c.start(1)
+			c.start(2)
+			cl, err := client.New([]string{c.members[c.follower()]}, client.Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer cl.Close()
+
+			ctx, cancel := context.WithTimeout(t.Context(), patience)
+			defer cancel()
+			if err := write(ctx, cl); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+}
+
+// No command has a level above that of every release. S3 therefore announces level 2, which stands
+// to a write with a TTL as level 4 will stand to the next new kind of write.
 func TestOnlyTheFirstNewWriteNeedsAllVersions(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := newCluster(t, 3, func(cfg *server.Config) { cfg.SnapshotEvery = 5 })
 	c.must(1, "PUT", "/v1/kv/x", "1")
 	c.restartWithoutS3()
-	refused := func(status int, why, text string) {
-		t.Helper()
-		var a answer
-		c.until("the write is refused with "+why, func() bool {
-			a = c.ask(2, "PUT", "/v1/kv/lease?ttl=1h", "mine")
-			return a.problem(t).Why == why
-		})
-		if a.status != status || !strings.Contains(a.body, text) {
-			t.Errorf("%d %s", a.status, a.body)
-		}
-	}
-	refused(http.StatusServiceUnavailable, "unannounced",
-		"start it, or remove it with 'raftarium members remove 3'")
 	hello := c.hello()
 	hello.From, hello.Level = 3, 2
 	text, _ := json.Marshal(hello)
@@ -60,17 +104,22 @@ func TestOnlyTheFirstNewWriteNeedsAllVersions(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	refused(http.StatusConflict, "oldMember", "S3 has an older version")
+	c.until("S3 has announced its old version", func() bool { return c.knowsLevelOfS3("2") })
+	var a answer
+	c.until("the write is refused", func() bool {
+		a = c.ask(2, "PUT", "/v1/kv/lease?ttl=1h", "mine")
+		return a.problem(t).Why == "oldMember"
+	})
+	const advice = "upgrade it, or remove it with 'raftarium members remove 3'"
+	if a.status != http.StatusConflict || !strings.Contains(a.body, advice) {
+		t.Errorf("%d %s", a.status, a.body)
+	}
 	c.must(2, "PUT", "/v1/kv/y?if-absent", "a write that S3 knows")
 
 	c.start(3)
 	c.until("S3 has announced its new version", func() bool {
-		for _, id := range []raft.NodeID{1, 2} {
-			if !strings.Contains(c.must(id, "GET", "/metrics", "").body, `feature_level{peer="S3"} 4`) {
-				return false
-			}
-		}
-		return c.request(2, "PUT", "/v1/kv/lease?ttl=1h", "mine").status == http.StatusOK
+		return c.knowsLevelOfS3("4") &&
+			c.request(2, "PUT", "/v1/kv/lease?ttl=1h", "mine").status == http.StatusOK
 	})
 	// Only the snapshots preserve the level once the key is deleted and the log is compacted.
 	deleted, _ := strconv.Atoi(c.must(1, "DELETE", "/v1/kv/lease", "").header.Get("X-Raftarium-Index"))
@@ -79,11 +128,9 @@ func TestOnlyTheFirstNewWriteNeedsAllVersions(t *testing.T) {
 		return min(c.servers[1].Status().Snapshot.Index, c.servers[2].Status().Snapshot.Index) > raft.Index(deleted)+5
 	})
 	c.restartWithoutS3()
-	c.must(2, "PUT", "/v1/kv/lease?ttl=1h&if-absent", "mine")
-	c.must(1, "POST", "/v1/admin/change", `{"learn":[4],"addresses":{"4":"`+c.members[3]+`"}}`,
-		"Authorization", "Bearer a token")
-	c.must(2, "PATCH", "/v1/kv/lease", "")
-	c.must(2, "DELETE", "/v1/kv/lease?if-value=mine", "")
+	c.until("the level is restored", func() bool {
+		return c.metric(1, "feature_level") == "3" && c.metric(2, "feature_level") == "3"
+	})
 }
 
 func TestRenewalsAreAcceptedBeyondTheLimitsOfRequests(t *testing.T) {

@@ -158,9 +158,7 @@ func TestARetryIsNeverAppliedTwice(t *testing.T) {
 	}
 }
 
-// A member that has never connected may run an older release, so the leader must strip the retry
-// guard before it appends the command to the log.
-func TestAGuardIsRemovedWhileAMemberMayNotKnowIt(t *testing.T) {
+func TestAGuardIsEnforcedWhileAMemberHasNeverConnected(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 0, fixedLeader)
 	c.listenFor(1, 2, 3)
@@ -174,7 +172,8 @@ func TestAGuardIsRemovedWhileAMemberMayNotKnowIt(t *testing.T) {
 	for _, form := range []string{"put", "encoded", "pipe", "large on a pipe"} {
 		for _, id := range []raft.NodeID{1, 2} {
 			cmd := machine.Command{Op: machine.OpPut, Key: "x", Session: uuid.New(), Seq: 2}
-			if status, _, body := c.attempts()[form](id, cmd, "1"); status != http.StatusOK {
+			status, _, body := c.attempts()[form](id, cmd, "1")
+			if status != http.StatusConflict || !strings.Contains(body, wire.WhySessionExpired) {
 				t.Errorf("%s at %v: %d %s", form, id, status, body)
 			}
 		}

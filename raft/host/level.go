@@ -9,9 +9,9 @@ import (
 // announces the highest level of commands that it can apply (see machine.LevelOf). The group's
 // level is the highest level of any command that it has committed. There are two rules:
 //
-//   - A leader accepts a command above the group's level only if every member has announced that
-//     command's level. It accepts any other command like an ordinary write, for which a quorum is
-//     enough. In particular, a group that has a key with a TTL accepts renewals.
+//   - A leader accepts a command above the group's level only if every member is known to have
+//     that command's level. It accepts any other command like an ordinary write, for which a quorum
+//     is enough. In particular, a group that has a key with a TTL accepts renewals.
 //   - A leader sends a member only entries and snapshots that the member is known to be able to
 //     apply. A member that is too old receives only heartbeats, so it does not campaign, and it
 //     catches up as soon as it is upgraded. It cannot become a voter until then.
@@ -24,6 +24,8 @@ import (
 
 // Announcement is what a server knows about the feature level of another server, or its own.
 type Announcement struct {
+	// Level is the level that the other server has announced. If Known is false, it is the lowest
+	// level that the server can have.
 	Level uint32
 	Known bool // the other server has announced Level at some time
 	// Current is true if the announcement came from the process that would now receive a message.
@@ -46,9 +48,10 @@ func Blocker(members []raft.NodeID, level uint32,
 	announced func(raft.NodeID) Announcement) (member raft.NodeID, why raft.Reason) {
 	for _, id := range members {
 		switch a := announced(id); {
-		case a.Known && a.Level < level:
+		case a.Level >= level:
+		case a.Known:
 			return id, raft.WhyOldMember
-		case !a.Known && member == 0:
+		case member == 0:
 			member, why = id, raft.WhyUnannounced
 		}
 	}

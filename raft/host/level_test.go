@@ -51,6 +51,7 @@ func TestALevelRisesWithAllMembersAndThenNeedsOnlyAQuorum(t *testing.T) {
 		{announced(2), lease, raft.WhyOldMember, 1},
 		{host.Announcement{}, create, raft.WhyNone, 1},
 		{host.Announcement{}, lease, raft.WhyUnannounced, 1},
+		{host.Announcement{Level: 2}, lease, raft.WhyUnannounced, 1},
 		{host.Announcement{Level: 3, Known: true}, lease, raft.WhyNone, 3},
 		{host.Announcement{}, renew, raft.WhyNone, 3},
 		{announced(0), renew, raft.WhyNone, 3},

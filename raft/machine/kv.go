@@ -19,7 +19,6 @@ type local struct {
 	firstApplied raft.Index // see FirstApplied
 	rescheduled  []string   // see Rescheduled
 
-	cachesLongValues  bool // see CacheLongValues
 	mayHaveLongValues bool // some session may have a value that is longer than MaxCachedValue
 }
 
@@ -63,7 +62,7 @@ func (kv *KV) Get(key string) (value string, found bool) {
 func (kv *KV) Clone() StateMachine {
 	c := kv.copy()
 	c.local = &local{eviction: kv.eviction.clone(), changes: kv.changes.clone(),
-		cachesLongValues: kv.cachesLongValues, mayHaveLongValues: kv.mayHaveLongValues}
+		mayHaveLongValues: kv.mayHaveLongValues}
 	return c
 }
 
@@ -78,7 +77,7 @@ func (kv *KV) copy() *KV {
 // be read, because results are compared between servers.
 func (kv *KV) Apply(e raft.Entry) []byte {
 	kv.applied, kv.firstApplied, kv.rescheduled = e.Index, 0, kv.rescheduled[:0]
-	if kv.mayHaveLongValues && !kv.cachesLongValues {
+	if kv.mayHaveLongValues {
 		kv.dropLongValues()
 	}
 	if e.Kind != raft.EntryCommand {

@@ -73,31 +73,35 @@ func TestARetryKeepsItsOutcomeButNotALongValue(t *testing.T) {
 	}
 }
 
-// A machine with CacheLongValues behaves like release 0.3. Both must evict the same sessions, and
-// the long values must disappear after an upgrade.
+// A snapshot of release 0.3 has long values in its sessions. They must disappear after an upgrade.
 func TestLongValuesDoNotGrowTheSessionTable(t *testing.T) {
+	const size, sessions = 100_000, 20
+	long := strings.Repeat("v", size)
 	kv, old, loaded := NewKV(), NewKV(), NewKV()
-	old.CacheLongValues(true)
-	const size = 100_000
 	for _, m := range []*KV{kv, old} {
-		m.LimitSessions(40)
-		applyNext(t, m, Command{Op: OpPut, Key: "k", Value: strings.Repeat("v", size)}.Encode())
-		for session := range 60 {
-			applyNext(t, m, failedCAS(session, "k"))
+		applyNext(t, m, Command{Op: OpPut, Key: "k", Value: long}.Encode())
+		for i := range sessions {
+			applyNext(t, m, failedCAS(i, "k"))
 		}
 	}
-	if n, m := len(kv.Snapshot()), len(old.Snapshot()); n > size+1000 || m < 36*size {
+	for i := range sessions {
+		id := [16]byte{byte(i)}
+		b, _ := old.sessions.get(id[:])
+		s := decodeSession(b)
+		s.result = Result{Found: true, Value: long}.Encode()
+		old.sessions.set(id[:], s.append(nil))
+	}
+	if n, m := len(kv.Snapshot()), len(old.Snapshot()); n > size+1000 || m < sessions*size {
 		t.Fatalf("the snapshot has %d bytes, and %d with long values", n, m)
 	}
+
 	if err := loaded.Restore(old.Snapshot()); err != nil {
 		t.Fatal(err)
 	}
-	old.CacheLongValues(false)
-	for _, m := range []*KV{kv, old, loaded} {
-		m.Apply(raft.Entry{Index: 62, Kind: raft.EntryNoop})
-		if !bytes.Equal(m.Snapshot(), kv.Snapshot()) {
-			t.Errorf("after an upgrade the snapshot has %d bytes, want %d", len(m.Snapshot()),
-				len(kv.Snapshot()))
-		}
+	for _, m := range []*KV{kv, loaded} {
+		m.Apply(raft.Entry{Index: sessions + 2, Kind: raft.EntryNoop})
+	}
+	if got, want := loaded.Snapshot(), kv.Snapshot(); !bytes.Equal(got, want) {
+		t.Errorf("after an upgrade the snapshot has %d bytes, want %d", len(got), len(want))
 	}
 }

@@ -56,10 +56,7 @@ func (kv *KV) applyOnce(e *envelope, id [16]byte, seq uint64, do func() Result) 
 	}
 
 	result := do().Encode()
-	s = session{seq: seq, used: kv.applied, result: result}
-	if !kv.cachesLongValues {
-		s.result = withoutLongValue(result)
-	}
+	s = session{seq: seq, used: kv.applied, result: withoutLongValue(result)}
 
 	var memory [64]byte
 	kv.sessions.set(id[:], s.append(memory[:0]))

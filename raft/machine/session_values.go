@@ -17,14 +17,6 @@ import "slices"
 // values of all sessions therefore take at most 4 MiB.
 const MaxCachedValue = 1 << 10
 
-// CacheLongValues sets whether sessions also cache values that are longer than MaxCachedValue, as
-// releases up to 0.3 do. It is off by default. Turn it on to write the same snapshots as such a
-// release. While it is off, each Apply leaves no long value in the table, even from a snapshot.
-func (kv *KV) CacheLongValues(on bool) {
-	kv.cachesLongValues = on
-	kv.mayHaveLongValues = kv.mayHaveLongValues || on
-}
-
 // withoutLongValue returns an encoded result without its value if that is too long to be cached.
 // Otherwise it returns the result unchanged.
 func withoutLongValue(result []byte) []byte {
@@ -38,8 +30,8 @@ func withoutLongValue(result []byte) []byte {
 	return append([]byte{result[0] | flagOmitted, 0}, rest...)
 }
 
-// dropLongValues removes the long values that came from a snapshot, or that were cached while
-// CacheLongValues was on.
+// dropLongValues removes the long values that came from a snapshot. Releases up to 0.3 stored them,
+// and so did later ones while such a server was a member.
 func (kv *KV) dropLongValues() {
 	var ids, shortened [][]byte
 	kv.sessions.ascend(nil, func(id, b []byte) bool {

@@ -11,7 +11,7 @@ import (
 
 // readLevels finds the members that are too old for the cluster's data, and the writes that are
 // refused because of a member's version. It reads the feature levels from the metrics in v, which
-// is the leader's report if the leader was reached. Release 0.3 has no such metrics.
+// is the leader's report if the leader was reached.
 func (s *Survey) readLevels(v *report) {
 	label := ""
 	if s.Local {
@@ -29,13 +29,16 @@ func (s *Survey) readLevels(v *report) {
 		}
 		level, known := sampleValue(v.metrics, "raftarium_peer_feature_level", label,
 			fmt.Sprintf(`peer="%v"`, id))
-		return host.Announcement{Level: uint32(level), Known: known}
+		if !known {
+			return host.Announcement{Level: levels.Min}
+		}
+		return host.Announcement{Level: uint32(level), Known: true}
 	}
 
 	for i := range s.Servers {
 		r := &s.Servers[i]
 		if a := announced(r.ID); a.Known && a.Level < uint32(required) {
-			problem := levels.TooOld(uint32(required))
+			problem := levels.TooOld
 			if r.Role == "" && r.Problem != "" { // keep the reason why it is unreachable
 				problem = r.Problem + "; " + problem
 			}
@@ -47,10 +50,8 @@ func (s *Survey) readLevels(v *report) {
 	if s.Machine != "kv" || !v.IsLeader() { // a follower may not know all that the leader knows
 		return
 	}
-	for _, level := range []uint32{machine.LevelBatch, machine.LevelExpiry} {
-		if id, why := host.Blocker(s.ids, level, announced); id != 0 && level > uint32(group) {
-			s.RefusedWrites = levels.RefusedWrites(id, why, level)
-			return
-		}
+	id, why := host.Blocker(s.ids, machine.MaxLevel, announced)
+	if id != 0 && uint32(group) < machine.MaxLevel {
+		s.RefusedWrites = levels.RefusedWrites(id, why)
 	}
 }

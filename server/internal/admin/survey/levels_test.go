@@ -17,11 +17,10 @@ func TestStatusNamesTheMemberThatBlocksWritesOrIsTooOld(t *testing.T) {
 		canCommit               bool
 	}{
 		{0, 0, 3, "", "", true},
-		{0, 0, unannounced, "put if absent and conditional deletes are refused, because S2 has not connected", "", true},
-		{1, 1, unannounced, "Locks and writes with a TTL are refused, because S2 has not connected", "", true},
+		{0, 0, unannounced, "", "", true},
 		{3, 3, unannounced, "", "", true},
-		{0, 0, 2, "TTL are refused, because S2 has an older version: upgrade it to release 0.3", "", true},
-		{1, 3, 2, "TTL are refused", "too old", true},
+		{0, 0, 2, "write are refused, because S2 has an older version: upgrade it", "", true},
+		{1, 3, 2, "write are refused", "too old", true},
 		{3, 3, 2, "", "too old", false},
 	} {
 		v := &report{}

@@ -9,11 +9,15 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-// checkExpiring validates an encoded write that uses a TTL feature. It returns an error if the
-// write is malformed, if it is an expiry command (only the leader may create those), or if the
-// state machine does not support TTLs.
-func (s *Service) checkExpiring(write []byte) error {
-	switch op := machine.OpOf(write); {
+// checkExpiring validates a request that uses a TTL feature, and accepts any other request. It
+// returns an error if the write is malformed, if it is an expiry command (only the leader may
+// create those), or if the state machine does not support TTLs.
+func (s *Service) checkExpiring(a *loop.Request) error {
+	if s.levelOf(a) != machine.LevelExpiry {
+		return nil
+	}
+
+	switch op := machine.OpOf(a.Command); {
 	case op == machine.OpExpire:
 		return respond.BadRequest("only the leader can expire keys; delete them instead")
 	case op == 0 || op == machine.OpGuard || op == machine.OpTTL:

@@ -13,14 +13,12 @@ import (
 	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/writeparams"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The list of Raft groups is stored under reserved keys in the first group's key-value store. It is
-// therefore replicated to every server, even to servers that run an older version. Clients can
-// neither write nor list these keys.
+// therefore replicated to every server. Clients can neither write nor list these keys.
 
 // listPrefix and listEnd delimit the range of keys that hold the list of groups. Each key includes
 // the cluster's UUID, so a cluster restored from a backup ignores the original cluster's groups.
@@ -141,9 +139,6 @@ func (s *Service) addGroupLocal(ctx context.Context, g wire.GroupRequest) error 
 	if err != nil {
 		return err
 	}
-	if err := s.checkGroupSupport(conf.Members()); err != nil {
-		return err
-	}
 
 	f.Members, f.Boots = conf.Voters, s.Node.Peers.Boots()
 	value, err := json.Marshal(f)
@@ -172,18 +167,6 @@ func checkSameMachine(name string, was, want *catalog.Founding) error {
 	}
 	return &respond.Problem{Status: http.StatusConflict, Text: fmt.Sprintf("there is a group %s "+
 		"already, with the state machine %s", name, was.Machine)}
-}
-
-// checkGroupSupport returns an error if any member runs a version that supports only one group.
-func (s *Service) checkGroupSupport(members []raft.NodeID) error {
-	for _, id := range members {
-		level, known := s.Book.Level(id)
-		if id != s.Node.Raft.ID && known && level < peers.GroupsLevel {
-			return &respond.Problem{Status: http.StatusConflict, Text: id.String() + " has an " +
-				"older version, which knows only one group; upgrade it first"}
-		}
-	}
-	return nil
 }
 
 // ServeAddGroup returns the handler for POST /v1/groups. The callback check validates the request

@@ -30,7 +30,7 @@ func (p *pipeConn) submit(requests []multiplex.Request) {
 		a.Arrived = now
 		forward := a.Kind == raft.InputPropose && p.canForward(st.Leader)
 		if err == nil {
-			err = p.checkLevel(a, st.Leader)
+			err = p.checkExpiring(a)
 		}
 
 		switch {

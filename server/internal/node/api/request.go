@@ -40,7 +40,7 @@ func (s *Service) endRequests(n int) {
 // propose submits a write to the local node, and waits for its result. It enforces the version
 // checks and the limit on large commands.
 func (s *Service) propose(ctx context.Context, a *loop.Request) (Place, []byte, error) {
-	if err := s.checkLevel(a, s.Node.Status().Leader); err != nil {
+	if err := s.checkExpiring(a); err != nil {
 		return Place{}, nil, err
 	}
 	if s.guarded(a) && !s.hostsKV {

@@ -17,7 +17,7 @@ import (
 )
 
 // The leader's host decides whether the members' versions allow a write (raft/host/level.go). This
-// file explains its refusals, and keeps new kinds of write from being forwarded to an older leader.
+// file explains its refusals.
 
 // helloWait is how long writes wait for members to announce their feature level. Just after a
 // cluster starts, some members have not connected yet. After one such wait, writes are refused at
@@ -47,24 +47,6 @@ func (s *Service) levelOf(a *loop.Request) uint32 {
 	}
 	write, _, _ := machine.Unguard(a.Command)
 	return machine.LevelOf(write)
-}
-
-// checkLevel returns an error if a request uses TTLs in a way that is invalid, or that the leader
-// does not know. An older leader would append such a command without a check. Commands of a lower
-// level need no check here, because a leader that is too old for them lacks the HTTP routes on
-// which they are forwarded.
-func (s *Service) checkLevel(a *loop.Request, leader raft.NodeID) error {
-	level := s.levelOf(a)
-	if level < machine.LevelExpiry {
-		return nil
-	}
-	if err := s.checkExpiring(a.Command); err != nil || leader == 0 {
-		return err
-	}
-	if id, why := host.Blocker([]raft.NodeID{leader}, level, s.Node.Announced); id != 0 {
-		return levelError(id, why, level)
-	}
-	return nil
 }
 
 // refusedForLevel reports whether the host refused a write because of a member's version, or
@@ -105,16 +87,16 @@ func (s *Service) awaitLevel(ctx context.Context, level uint32, end time.Time) e
 		case why == raft.WhyNone:
 			return nil
 		case why == raft.WhyOldMember, time.Now().After(end), !timeutil.Sleep(ctx, pollInterval):
-			return levelError(id, why, level)
+			return levelError(id, why)
 		}
 	}
 	return nil
 }
 
-// levelError returns the error for a write of the given level that a member blocks.
-func levelError(member raft.NodeID, why raft.Reason, level uint32) error {
+// levelError returns the error for a write that a member blocks.
+func levelError(member raft.NodeID, why raft.Reason) error {
 	p := respond.Refused(why, 0)
-	p.Text = levels.Refusal(member, why, level)
+	p.Text = levels.Refusal(member, why)
 	if why == raft.WhyOldMember {
 		p.Status, p.Retry = http.StatusConflict, false
 	}
@@ -132,5 +114,5 @@ func (s *Service) checkNewVoters(ids []raft.NodeID) error {
 		return nil
 	}
 	return &respond.Problem{Status: http.StatusConflict, Why: why,
-		Text: fmt.Sprintf("%v cannot become a voter: %s", id, levels.TooOld(level))}
+		Text: fmt.Sprintf("%v cannot become a voter: %s", id, levels.TooOld)}
 }

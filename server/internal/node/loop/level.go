@@ -6,7 +6,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/server/internal/node/levels"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -29,6 +28,9 @@ var _ host.LevelEnv = env{}
 // Announced implements host.LevelEnv. Any goroutine may call it.
 func (n *Node) Announced(id raft.NodeID) (a host.Announcement) {
 	a.Level, a.Known, a.Current = n.Peers.LevelOf(id)
+	if !a.Known {
+		a.Level = levels.Min
+	}
 	return a
 }
 
@@ -56,9 +58,7 @@ func (n *Node) publishLevel() {
 	}
 }
 
-// reviewLevels logs the members that have become too old for the group, and chooses the encoding of
-// snapshots. While an older member follows the log, this server writes the same snapshots as that
-// member does, because the property checks compare the snapshots of different servers.
+// reviewLevels lets a leader log the members that have become too old for the group.
 func (n *Node) reviewLevels() {
 	if n.now < n.levels.nextReview {
 		return
@@ -66,27 +66,21 @@ func (n *Node) reviewLevels() {
 	n.levels.nextReview = n.now + levelInterval
 
 	var tooOld []raft.NodeID
-	mixed, leads := false, n.status.Load().Role == raft.Leader
+	leads := n.status.Load().Role == raft.Leader
 	for _, id := range n.Members() {
-		switch a := n.Announced(id); {
-		case !a.Known || a.Level >= peers.SnapshotsLevel:
-		case a.Level >= n.Level():
-			mixed = true
-		case leads:
-			tooOld = append(tooOld, id)
-			if !slices.Contains(n.levels.tooOld, id) {
-				n.Log.Error("a member cannot catch up", "node", n.id.String(), "member",
-					id.String(),
-					"why", levels.TooOld(n.Level()))
-			}
+		a := n.Announced(id)
+		isTooOld := a.Known && a.Level < n.Level()
+		if !leads || !isTooOld {
+			continue
+		}
+
+		tooOld = append(tooOld, id)
+		if !slices.Contains(n.levels.tooOld, id) {
+			n.Log.Error("a member cannot catch up", "node", n.id.String(), "member", id.String(),
+				"why", levels.TooOld)
 		}
 	}
 	n.levels.tooOld = tooOld
-
-	if n.kv != nil {
-		n.kv.RecordLevel(!mixed)
-		n.kv.CacheLongValues(mixed)
-	}
 }
 
 // PeerLevels returns the feature level of each other member that has announced one.

@@ -72,18 +72,9 @@ func (p *Peers) deliverToGroup(m raft.Message) {
 	}
 }
 
-// sharedLink returns the first group's link to a peer, for use by an additional group. It returns
-// nil if there is no link or the peer's version does not support multiple groups.
-func (p *Peers) sharedLink(id raft.NodeID) *link {
-	if level, _ := p.Book.Level(id); level < GroupsLevel {
-		return nil
-	}
-	return p.publishedLink(id)
-}
-
 // sendShared implements Send for an additional group.
 func (p *Peers) sendShared(m raft.Message) trace.DropWhy {
-	to := p.sharedLink(m.To)
+	to := p.publishedLink(m.To)
 	switch {
 	case to == nil:
 		return trace.DropDown

@@ -4,15 +4,7 @@ import "github.com/raftarium/raftarium/raft"
 
 // Level is the feature level of this build, which it announces in its Hello. It is incremented
 // whenever a release changes what servers replicate. machine.LevelOf has the levels of commands.
-const (
-	Level = SnapshotsLevel
-
-	// GroupsLevel is the first level that supports multiple Raft groups.
-	GroupsLevel = 2
-	// SnapshotsLevel is the first level whose snapshots record the group's level and omit the long
-	// values of sessions. All releases can read those snapshots, so no write requires this level.
-	SnapshotsLevel = 4
-)
+const Level = 4
 
 // firstGroup returns the Peers of the first group, which owns the connections.
 func (p *Peers) firstGroup() *Peers {
