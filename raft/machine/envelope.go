@@ -8,8 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 )
 
-// An encoded Command or Batch can have two prefixes, in this order. Releases 0.1 and 0.2 support
-// neither, and skip a write that has one.
+// An encoded Command or Batch can have two prefixes, in this order.
 //
 //	OpGuard  index          see Guard
 //	OpTTL    microseconds   see Command.TTL

@@ -115,8 +115,7 @@ func (kv *KV) mayHaveEvicted(since raft.Index) bool {
 // and its session has been evicted.
 //
 // Admit removes the retry-protection prefix (see Guard) whenever the prefix cannot affect the
-// result, which is nearly always. The log then contains only commands that releases before 0.3
-// understand, so a server can still be downgraded.
+// result, which is nearly always. The write then does not raise the group's feature level.
 func (kv *KV) Admit(write []byte, pending int) (proposal []byte, expired bool) {
 	plain, since, guarded := Unguard(write)
 	kept := kv.sessionsKept()

@@ -25,7 +25,7 @@ type List struct {
 	Keys     int    // maximum number of keys, up to MaxPageKeys; 0 means MaxPageKeys
 	Bytes    int    // maximum size of keys and values, up to MaxPageBytes; 0 means MaxPageBytes
 	NoValues bool   // return keys without their values
-	TTLs     bool   // set Page.TTLs; servers of release 0.3 and earlier reject such a query
+	TTLs     bool   // set Page.TTLs
 }
 
 // Page is the response to a List.

@@ -22,7 +22,7 @@ import (
 )
 
 // LeanParameter is the query parameter with which a viewer declares that it remembers the contents
-// of log entries, and so does not need them again in periodic key frames. Older servers ignore it.
+// of log entries, and so does not need them again in periodic key frames.
 const LeanParameter = "lean"
 
 // errGone reports that a viewer has disconnected or timed out.

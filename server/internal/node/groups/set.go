@@ -14,8 +14,7 @@
 // call Drain and Halt at any time after Start.
 //
 // The catalog's keys cannot be written by clients, and reach even a server that was down. A
-// dedicated group would need its own bootstrap, and older releases could not read a new kind of log
-// entry.
+// dedicated group would need its own bootstrap.
 package groups
 
 import (
