@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/raftarium/raftarium/internal/jsonfile"
 )
 
 // Kind is the role of a request in Raft, such as a vote request or an append.
@@ -64,18 +62,14 @@ type ReplyShape struct {
 // placeholder marks a field in a draft mapping file that the user must fill in.
 const placeholder = "?"
 
-// ParseMapping decodes and validates a mapping file. The text must be UTF-8.
-func ParseMapping(text []byte) (Mapping, error) {
-	var m Mapping
-	if err := jsonfile.UnmarshalStrict(text, &m); err != nil {
-		return nil, fmt.Errorf("not a JSON object with a shape for each message type: %w", err)
-	}
+// Validate returns an error if a mapping that a user has written is incomplete or invalid.
+func (m Mapping) Validate() error {
 	for _, name := range slices.Sorted(maps.Keys(m)) {
 		if err := m[name].validate(); err != nil {
-			return nil, fmt.Errorf("message type %q: %w", name, err)
+			return fmt.Errorf("message type %q: %w", name, err)
 		}
 	}
-	return m, nil
+	return nil
 }
 
 func (s *Shape) validate() error {
