@@ -67,11 +67,9 @@ func (m *marker) mark(source string) (string, error) {
 	return marked, nil
 }
 
-// Text returns source as it should be displayed: without a byte order mark, and with the line
-// endings by which the markers count lines replaced by "\n".
-func Text(source string) string {
-	return lineEndings.Replace(strings.TrimPrefix(source, "\ufeff"))
-}
+// Text returns source as it should be displayed: with the line endings by which the markers count
+// lines replaced by "\n".
+func Text(source string) string { return lineEndings.Replace(source) }
 
 var lineEndings = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 

@@ -15,7 +15,8 @@ func TestEachStatementIsMarkedWithItsLine(t *testing.T) {
 	for source, want := range map[string]string{
 		"a()\nb()":                                  "1 2",
 		"a\n(b)\n[c]\n++d":                          "1 4",
-		"\ufeff#!/usr/bin/env node\r\na()\rb()":     "2 3",
+		"#!/usr/bin/env node\r\na()\rb()":           "2 3",
+		"\ufeffa()\r\nb()":                          "1 2",
 		"'use strict'\nreturn\na()":                 "2 3",
 		"if (a) b\nelse if (c)\nd\nelse {e}":        "1 1 2 3 4",
 		"for (let i = 0;\ni < 1; i++)\ncontinue":    "1 1 1 3",

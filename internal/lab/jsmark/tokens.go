@@ -63,7 +63,7 @@ func (t *token) continuesOperand() bool {
 
 // input returns the source for the lexer or the parser, with a #! line turned into a comment.
 func input(source string) *parse.Input {
-	if strings.HasPrefix(strings.TrimPrefix(source, "\ufeff"), "#!") {
+	if strings.HasPrefix(source, "#!") {
 		source = strings.Replace(source, "#!", "//", 1)
 	}
 	return parse.NewInputString(source)

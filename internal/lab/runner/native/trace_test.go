@@ -199,6 +199,16 @@ func TestPythonSourcesAreDecodedAndKeptAsTheyWereBuilt(t *testing.T) {
 	}
 }
 
+func TestAModuleWithAByteOrderMarkIsMarked(t *testing.T) {
+	testenv.Slow(t)
+	script := writeFile(t, "main.mjs", "\ufeff#!/usr/bin/env node\r\nprocess.stdin.on('data', () =>\r\n"+
+		`console.log('{"dest":"c1","body":{"type":"init_ok"}}'))`, 0o600)
+	p := openShimmed(t, []string{testenv.Node(t), script}, defaultLimits)
+	if r, _ := record(t, p); r.senders[0] != "main.mjs:3" {
+		t.Errorf("the senders are %q", r.senders)
+	}
+}
+
 func TestAJavaScriptFileThatCannotBeMarkedRunsAsItIs(t *testing.T) {
 	testenv.Slow(t)
 	script := writeFile(t, "main.js", "#!/usr/bin/env node\r\n// \xe9\r\nconst send = require('./send.js')"+

@@ -41,7 +41,8 @@ function install(settings) {
 	};
 	markModules((url, source) => {
 		if (!url.startsWith("file:")) return source;
-		return mark(fileURLToPath(url), Buffer.from(source).toString());
+		// Like the loader of Node.js, TextDecoder drops a byte-order mark.
+		return mark(fileURLToPath(url), new TextDecoder().decode(Buffer.from(source)));
 	});
 }
 
