@@ -2,6 +2,7 @@ package watch
 
 import (
 	"encoding/base64"
+	"encoding/json/jsontext"
 	"strconv"
 	"unicode/utf8"
 
@@ -10,9 +11,8 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Each change is encoded and decoded once per watcher. With many watchers, the reflection and
-// allocations of encoding/json would cost more than the writes themselves. This file and decode.go
-// therefore hand-code the JSON format of wire.WatchLine.
+// A server encodes each change once per watcher, and json.Marshal takes at least five times as long
+// as Encoder. This file therefore appends the JSON of wire.WatchLine directly.
 
 // typeNames maps each machine.ChangeKind to its JSON name.
 var typeNames = [...]string{machine.ChangePut: wire.ChangePut,
@@ -57,19 +57,6 @@ func appendText(b, text []byte) []byte {
 	if !utf8.Valid(text) {
 		return append(base64.StdEncoding.AppendEncode(append(b, `Base64":"`...), text), '"')
 	}
-	const hex = "0123456789abcdef"
-	b = append(b, `":"`...)
-	for _, c := range text {
-		switch {
-		case c == '"' || c == '\\':
-			b = append(b, '\\', c)
-		case c >= ' ':
-			b = append(b, c)
-		case c == '\n':
-			b = append(b, '\\', 'n')
-		default:
-			b = append(b, '\\', 'u', '0', '0', hex[c>>4], hex[c&15])
-		}
-	}
-	return append(b, '"')
+	b, _ = jsontext.AppendQuote(append(b, `":`...), text) // fails only for invalid UTF-8
+	return b
 }

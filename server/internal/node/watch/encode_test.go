@@ -4,13 +4,15 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"reflect"
+	"slices"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
-// FuzzLines compares the hand-coded encoder and decoder with encoding/json. A leading space forces
-// Line.Decode to use encoding/json.
+// FuzzLines checks that Line.Decode and wire.WatchLine both understand what an Encoder writes.
 func FuzzLines(f *testing.F) {
 	for _, text := range []string{"", "plain", `{"a":"\\"}`,
 		`\`, "\x00\t\r\n\x7f", "ü\u2028😀\ufffd",
@@ -35,21 +37,51 @@ func FuzzLines(f *testing.F) {
 		if len(lines) != len(entries)+1 {
 			t.Fatalf("%d entries are encoded as %q", len(entries), e.Lines())
 		}
+
+		var line Line // reused, as in a watch
+		var decoded []machine.Change
 		for i, changes := range entries {
-			var direct, slow Line
-			if !direct.decodeChanges(lines[i]) || !json.Valid(lines[i]) {
-				t.Fatalf("%q cannot be decoded", lines[i])
+			want := wire.WatchLine{Index: changes[0].Index}
+			for _, c := range changes {
+				w := wire.KeyChange{Type: typeNames[c.Kind]}
+				w.Key, w.KeyBase64 = wire.Text(string(c.Key))
+				if c.Kind == machine.ChangePut {
+					w.Value, w.ValueBase64 = wire.Text(string(c.Value))
+				}
+				want.Changes = append(want.Changes, w)
 			}
-			err := slow.Decode(append([]byte(" "), lines[i]...))
-			want := fmt.Sprint(Line{Index: changes[0].Index, Changes: changes})
-			if err != nil || fmt.Sprint(direct) != want || fmt.Sprint(slow) != want {
-				t.Errorf("%q is decoded as %v and as %v, %v", lines[i], direct, slow, err)
+			var got wire.WatchLine
+			if err := json.Unmarshal(lines[i], &got); err != nil || !reflect.DeepEqual(got, want) {
+				t.Errorf("%q is the wire.WatchLine %v, %v", lines[i], got, err)
 			}
+
+			if err := line.Decode(lines[i]); err != nil || line.Index != want.Index {
+				t.Fatalf("%q is decoded as %v, %v", lines[i], line, err)
+			}
+			decoded = append(decoded, line.Changes...)
 			for cut := max(0, len(lines[i])-100); cut < len(lines[i]); cut++ {
-				if direct.Decode(lines[i][:cut]) == nil {
+				if line.Decode(lines[i][:cut]) == nil {
 					t.Errorf("the incomplete line %q is accepted", lines[i][:cut])
 				}
 			}
 		}
+
+		// Later lines must not overwrite the keys and values that the caller has kept.
+		if got, want := fmt.Sprint(decoded), fmt.Sprint(slices.Concat(entries...)); got != want {
+			t.Errorf("decoded %s, want %s", got, want)
+		}
 	})
+}
+
+func BenchmarkDecode(b *testing.B) {
+	var e Encoder
+	e.Add(machine.Change{Index: 123456, Kind: machine.ChangePut, Key: []byte("watched/07/key-001234"),
+		Value: bytes.Repeat([]byte("abcdefgh"), 32)})
+	text := bytes.TrimSpace(e.Lines())
+	var line Line
+	for b.Loop() {
+		if err := line.Decode(text); err != nil {
+			b.Fatal(err)
+		}
+	}
 }
