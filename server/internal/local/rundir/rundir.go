@@ -9,8 +9,6 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/internal/filelock"
-	"github.com/raftarium/raftarium/internal/fileowner"
 	"github.com/raftarium/raftarium/internal/jsonfile"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
@@ -28,30 +26,25 @@ func Lock(dir string) (unlock func(), err error) {
 		return nil, fmt.Errorf("making the data directory %s: %w", dir, err)
 	}
 	path := filepath.Join(dir, lockName)
-	f, err := fileowner.OpenFile(path, os.O_CREATE|os.O_RDWR, 0o600)
-	if err != nil {
-		return nil, fmt.Errorf("opening %s: %w", path, err)
+	lock, err := store.OS().Lock(path)
+	if errors.Is(err, store.ErrHeld) {
+		return nil, inUseError(dir)
 	}
-	if err := filelock.Lock(f); err != nil {
-		f.Close()
-		if errors.Is(err, filelock.ErrLocked) {
-			return nil, inUseError(dir)
-		}
+	if err != nil {
 		return nil, fmt.Errorf("locking %s: %w", path, err)
 	}
-	return func() { f.Close() }, nil
+	return func() { lock.Close() }, nil
 }
 
 // InUse returns the error of Lock if another process has locked the data directory, and otherwise
 // nil. It does not create anything.
 func InUse(dir string) error {
-	f, err := os.OpenFile(filepath.Join(dir, lockName), os.O_RDWR, 0)
-	if err != nil {
-		return nil
-	}
-	defer f.Close()
-	if errors.Is(filelock.Lock(f), filelock.ErrLocked) {
+	lock, err := store.ReadOnly().Lock(filepath.Join(dir, lockName))
+	if errors.Is(err, store.ErrHeld) {
 		return inUseError(dir)
+	}
+	if err == nil {
+		lock.Close()
 	}
 	return nil
 }
