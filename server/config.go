@@ -117,11 +117,6 @@ type Config struct {
 	// that commits do not need. The interval is Raft.LazyInterval; if that is 0, it is 5 ms or
 	// Raft.Heartbeat, whichever is shorter. Setting Raft.LazyInterval also enables it.
 	LazyReplication bool
-	// EagerReplication disables lazy replication, even if LazyReplication or Raft.LazyInterval is
-	// set.
-	//
-	// Deprecated: Lazy replication is off by default.
-	EagerReplication bool
 
 	// RetainBytes and RetainAge limit how much of a ledger is kept: at least so many bytes of
 	// bodies, and what this server applied within that time, also before a restart. The limit that
@@ -198,14 +193,11 @@ func (c Config) complete() (Config, error) {
 		c.Observe = func(Step) {}
 	}
 	if c.Raft.ElectionMin == 0 {
-		c.Raft = c.withRaftDefaults()
+		c.Raft = withRaftDefaults(c.Raft)
 	}
 	c.Raft = host.ServerConfig(c.Raft)
 	if c.LazyReplication && c.Raft.LazyInterval == 0 {
 		c.Raft.LazyInterval = min(5*raft.Millisecond, c.Raft.Heartbeat)
-	}
-	if c.EagerReplication {
-		c.Raft.LazyInterval = 0
 	}
 	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))

@@ -16,19 +16,18 @@ func TestReplicationIsLazyOnlyOnRequest(t *testing.T) {
 	fast := raft.DefaultConfig()
 	fast.Heartbeat = 2000
 	for name, c := range map[string]struct {
-		given       raft.Config
-		lazy, eager bool
-		want        raft.Time
+		given raft.Config
+		lazy  bool
+		want  raft.Time
 	}{
-		"default":         {raft.Config{}, false, false, 0},
-		"lazy":            {raft.Config{}, true, false, 5000},
-		"given":           {raft.Config{LazyInterval: 1000}, false, false, 1000},
-		"fast heartbeats": {fast, true, false, 2000},
-		"eager":           {raft.Config{LazyInterval: 1000}, true, true, 0},
+		"default":         {raft.Config{}, false, 0},
+		"lazy":            {raft.Config{}, true, 5000},
+		"given":           {raft.Config{LazyInterval: 1000}, false, 1000},
+		"fast heartbeats": {fast, true, 2000},
 	} {
 		cfg, err := Config{ID: 1, Members: map[raft.NodeID]string{1: "127.0.0.1:7001"},
 			Cluster: uuid.New(), Secret: "a secret", Store: "memory", Raft: c.given,
-			LazyReplication: c.lazy, EagerReplication: c.eager}.complete()
+			LazyReplication: c.lazy}.complete()
 		if err != nil || cfg.Raft.LazyInterval != c.want {
 			t.Errorf("%s: LazyInterval is %d us, want %d: %v", name, cfg.Raft.LazyInterval, c.want, err)
 		}

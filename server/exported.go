@@ -2,13 +2,11 @@ package server
 
 import (
 	"context"
-	"net/http"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/node/api"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -43,22 +41,6 @@ func PageOrigins(written []string) ([]string, error) { return authz.PageOrigins(
 //   - Index, Term and Pos: for a read that found nothing, the log position at which it was served.
 //     For a read of compacted data, the position of the oldest retained entry.
 type Problem = respond.Problem
-
-// PeerHello is the JSON handshake that a member sends when it connects to another member. It
-// identifies the sender and its cluster, and lists the member addresses that the sender knows.
-type PeerHello = peers.Hello
-
-// PeerProtocol is the interface that a server offers to the other members of its cluster. Its
-// methods are called only for peers that have authenticated with the cluster secret.
-type PeerProtocol interface {
-	// Greet validates a peer's handshake. It returns an error if the peer must be rejected.
-	Greet(h PeerHello) error
-	// Receive delivers a Raft message from a peer whose handshake was accepted. It blocks while the
-	// node is overloaded. After an error, no further messages are read from that peer.
-	Receive(h PeerHello, m raft.Message) error
-}
-
-var _ PeerProtocol = (*peers.Peers)(nil)
 
 // ClientProtocol is the interface that a server offers to clients and administrators. It covers
 // only the basic requests; the HTTP API offers more. All errors are of type *Problem. If a request
@@ -98,21 +80,3 @@ type Place = api.Place
 
 // Written is the JSON response to a successful write.
 type Written = api.Written
-
-// Keys returns a handler that passes requests for individual keys (/v1/kv/KEY) to kv, and all other
-// requests to next. The key is the rest of the URL path, unescaped once. Put this handler in front
-// of any http.ServeMux, because a ServeMux cleans the path: it would redirect a request for the key
-// a//b to a/b.
-func Keys(kv, next http.Handler) http.Handler { return api.Keys(kv, next) }
-
-// Methods returns the HTTP methods that mux accepts for the path of r, formatted for the Allow
-// header, or "" if there are none. The parameter rest is the catch-all pattern of mux. Methods that
-// match only that pattern are omitted.
-func Methods(mux *http.ServeMux, r *http.Request, rest string) string {
-	return api.Methods(mux, r, rest)
-}
-
-// NodeStatusOf converts the status of a running node to its JSON form.
-func NodeStatusOf(st *raft.Status, store string) wire.NodeStatus {
-	return api.NodeStatusOf(st, store)
-}

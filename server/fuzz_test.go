@@ -157,7 +157,7 @@ func honest(t *testing.T, r *http.Request, w *httptest.ResponseRecorder) {
 // not of who says that it sends it, is refused with a reason, and the server goes on.
 func FuzzPeer(f *testing.F) {
 	s := alone(f)
-	hello := PeerHello{Version: peers.Version, Group: uint64(s.cfg.Raft.Group), Cluster: s.cfg.Cluster,
+	hello := peers.Hello{Version: peers.Version, Group: uint64(s.cfg.Raft.Group), Cluster: s.cfg.Cluster,
 		From: 2, Boot: 1, Process: 1, Address: "127.0.0.1:1", Addresses: map[raft.NodeID]string{3: "127.0.0.1:2"}}
 	good, err := json.Marshal(hello)
 	if err != nil {
@@ -171,7 +171,7 @@ func FuzzPeer(f *testing.F) {
 	f.Add([]byte(`{"version":1,"group":"1","from":-1}`), []byte{})
 	f.Add([]byte(fmt.Sprintf(`{"addresses":{%s}}`, strings.Repeat(`"7":"",`, 9))), []byte{0})
 	f.Fuzz(func(t *testing.T, greeting, frame []byte) {
-		var h PeerHello
+		var h peers.Hello
 		err := json.Unmarshal(greeting, &h)
 		if outside(h.Addresses) || outside(map[raft.NodeID]string{h.From: h.Address}) {
 			return

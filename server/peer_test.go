@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/transport/peers"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -45,12 +46,12 @@ func (c *cluster) dial(ctx context.Context, id raft.NodeID, path string) *websoc
 
 // Short names for the tables below.
 type (
-	hello = server.PeerHello
+	hello = peers.Hello
 	msg   = raft.Message
 )
 
-func (c *cluster) hello() server.PeerHello {
-	return server.PeerHello{Version: 1, Group: uint64(server.GroupOf(c.uuid)), Cluster: c.uuid,
+func (c *cluster) hello() peers.Hello {
+	return peers.Hello{Version: 1, Group: uint64(server.GroupOf(c.uuid)), Cluster: c.uuid,
 		From: 2, Boot: 7, Process: 1}
 }
 

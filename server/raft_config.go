@@ -7,26 +7,14 @@ import (
 )
 
 // withRaftDefaults completes a Config.Raft whose ElectionMin is 0 with the values of
-// raft.DefaultConfig. Earlier versions ignored the limits and timeouts of such a Config, so one
-// that does not fit the defaults is still ignored, with a warning, instead of failing the start.
-func (c *Config) withRaftDefaults() raft.Config {
-	given, r := c.Raft, raft.DefaultConfig()
-	r.ID, r.Boot, r.Members = 1, 1, []raft.NodeID{1} // for Validate; the caller replaces them
+// raft.DefaultConfig. The caller validates the result.
+func withRaftDefaults(given raft.Config) raft.Config {
+	r := raft.DefaultConfig()
 	r.Rules, r.LeaseReads, r.Preferred, r.Patch = given.Rules, given.LeaseReads, given.Preferred,
 		given.Patch
 	r.KeepBytes, r.LazyInterval = given.KeepBytes, given.LazyInterval
-	for _, take := range []func(*raft.Config, *raft.Config){takeLimits, takeTimeouts} {
-		merged := r
-		take(&merged, &given)
-		if err := merged.Validate(); err == nil {
-			r = merged
-		} else if r.Validate() == nil {
-			c.Log.Warn("ignoring settings in Config.Raft that do not fit the defaults; start from "+
-				"raft.DefaultConfig() and change them together", "node", c.ID.String(), "err",
-				err.Error())
-		}
-	}
-	r.Boot = 0
+	takeLimits(&r, &given)
+	takeTimeouts(&r, &given)
 	return r
 }
 

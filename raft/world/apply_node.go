@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -59,7 +59,7 @@ func started(n *trace.NodeState, ev *trace.Event, st *trace.Started) {
 func crashed(n *trace.NodeState, c *trace.Crashed) {
 	// A memory store keeps its data only across a graceful shutdown.
 	lostMemory := n.Store == "memory" && n.Down != "stopped"
-	erased := lostMemory || c.Why == "wiped" || c.Why == facts.DataLost
+	erased := lostMemory || c.Why == "wiped" || c.Why == downcause.DataLost
 	forget(n)
 	n.Alive, n.Paused, n.Silent, n.Stays, n.Down = false, false, false, c.Stays, c.Why
 	if erased {

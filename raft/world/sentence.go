@@ -5,6 +5,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
@@ -171,7 +172,7 @@ func crashedText(b *trace.Crashed, n *trace.NodeState) string {
 		if n != nil && n.Store == "memory" {
 			text = "is down permanently and has lost its data, which was in memory"
 		}
-	case facts.DataLost:
+	case downcause.DataLost:
 		text, back = "cannot return, because its log files are missing", false
 	case "removed":
 		text, back = "is no longer a member of the cluster", false

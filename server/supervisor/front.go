@@ -78,7 +78,7 @@ func newFront(s *Supervisor) (*front, error) {
 		mux.Handle(path, pass)
 	}
 	mux.Handle("GET /metrics", f.guard.Client(http.HandlerFunc(f.metrics)))
-	routes := api.KeyWatches(pass, f.routeGroups(pass, server.Keys(pass, mux)))
+	routes := api.KeyWatches(pass, f.routeGroups(pass, api.Keys(pass, mux)))
 	f.http = &http.Server{Handler: f.guard.Wrap(routes),
 		ReadHeaderTimeout: 5 * time.Second, ReadTimeout: readTime, IdleTimeout: 2 * time.Minute,
 		MaxHeaderBytes: 64 << 10, ConnContext: connlimit.ConnContext}

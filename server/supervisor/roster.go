@@ -48,7 +48,7 @@ func newRoster(c cluster, ports childproc.Ports) (*roster, error) {
 // findAddresses returns a free address for each node. A chosen port depends only on the node's ID.
 func findAddresses(ports childproc.Ports, ids ...raft.NodeID) (all []string, err error) {
 	if ports == 0 {
-		return FreeAddresses(len(ids)) // one call, so that the ports differ
+		return childproc.FreeAddresses(len(ids)) // one call, so that the ports differ
 	}
 	for _, id := range ids {
 		found, err := ports.Addresses(int(id)-1, 1)

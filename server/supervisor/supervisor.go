@@ -21,7 +21,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/childproc"
-	"github.com/raftarium/raftarium/internal/explain/facts"
+	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
@@ -224,16 +224,6 @@ func (s *Supervisor) Stop() {
 	s.unlock()
 }
 
-// Pid gives the process id of a node; 0 while it is down.
-func (s *Supervisor) Pid(id raft.NodeID) int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	if p := s.nodes[id]; p != nil && p.Cmd != nil {
-		return p.Cmd.Process.Pid
-	}
-	return 0
-}
-
 func (s *Supervisor) isStopping() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -326,7 +316,7 @@ func (s *Supervisor) ended(p *process) (c trace.Crashed, stopping bool) {
 
 	// Viewers assume that a file store keeps its data, unless they are told otherwise.
 	if s.cfg.Store == "file" && s.hasLostLog(p.id) {
-		s.awaitTold(s.hub.Tell(trace.Crashed{Node: p.id, Why: facts.DataLost, Stays: c.Stays}))
+		s.awaitTold(s.hub.Tell(trace.Crashed{Node: p.id, Why: downcause.DataLost, Stays: c.Stays}))
 	}
 	return c, false
 }

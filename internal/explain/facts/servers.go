@@ -1,7 +1,6 @@
 package facts
 
 import (
-	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -16,9 +15,6 @@ func Node(s *trace.State, id raft.NodeID) *trace.NodeState {
 	}
 	return s.Node(id)
 }
-
-// DataLost is an alias of downcause.DataLost. New code should use downcause.DataLost directly.
-const DataLost = downcause.DataLost
 
 // Running reports whether a server, which may be nil, is known to be alive and not paused.
 func Running(n *trace.NodeState) bool {

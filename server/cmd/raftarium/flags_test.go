@@ -133,12 +133,10 @@ func TestLazyReplicationIsOptIn(t *testing.T) {
 		variable, file string
 		want           bool
 	}{
-		"default":         {},
-		"flag":            {args: []string{"--lazy-replication"}, want: true},
-		"environment":     {variable: "true", want: true},
-		"file":            {file: "lazy-replication: true", want: true},
-		"eager flag":      {args: []string{"--eager-replication"}, variable: "true"},
-		"eager in a file": {args: []string{"--lazy-replication"}, file: "eager-replication: true"},
+		"default":     {},
+		"flag":        {args: []string{"--lazy-replication"}, want: true},
+		"environment": {variable: "true", want: true},
+		"file":        {file: "lazy-replication: true", want: true},
 	} {
 		t.Setenv("RAFTARIUM_LAZY_REPLICATION", c.variable)
 		path := filepath.Join(t.TempDir(), "settings.yaml")

@@ -41,7 +41,6 @@ type serveOptions struct {
 	timeouts     timeoutOptions
 	leaseReads   bool
 	lazy         bool
-	eager        bool
 	preferred    nodeList
 	cluster      string
 	listen       string
@@ -113,9 +112,6 @@ func (o *serveOptions) flags(cmd *cobra.Command) {
 	o.timeouts.flags(cmd)
 	leaseFlag(cmd, &o.leaseReads)
 	lazyFlag(cmd, &o.lazy)
-	// MarkDeprecated would hide the flag, and settings files cannot contain hidden flags.
-	f.BoolVar(&o.eager, "eager-replication", false, "deprecated: send each write to all followers "+
-		"at once, which is the default; overrides --lazy-replication")
 	preferredFlag(cmd, &o.preferred)
 	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, e.g. from uuidgen")
 	f.StringVar(&o.listen, "listen", "",

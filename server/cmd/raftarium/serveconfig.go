@@ -38,7 +38,7 @@ func (o *serveOptions) config() (server.Config, error) {
 	c := server.Config{ID: raft.NodeID(o.id), Members: peers, Joined: joined, Cluster: cluster,
 		Raft:  o.timeouts.config(),
 		Store: o.store, Dir: o.data, New: o.new, Memory: o.memory, Machine: o.machine,
-		Groups: o.groups, LazyReplication: o.lazy && !o.eager,
+		Groups: o.groups, LazyReplication: o.lazy,
 		RetainBytes: o.retainBytes, RetainAge: o.retainAge, AllowFaults: o.allowFaults,
 		AllowHosts: o.allowHosts, AllowOrigins: o.allowOrigins, Withhold: o.withhold,
 		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,

@@ -81,7 +81,9 @@ func (s *Service) addServerRoutes(mux *http.ServeMux) {
 	mux.Handle("GET /debug/pprof/trace", g.Admin(http.HandlerFunc(pprof.Trace)))
 }
 
-// Keys routes requests for /v1/kv/KEY to kv, and all others to next. See server.Keys.
+// Keys routes requests for /v1/kv/KEY to kv, and all others to next. The key is the rest of the
+// URL path, unescaped once. This handler must be in front of any http.ServeMux, because a ServeMux
+// cleans the path: it would redirect a request for the key a//b to a/b.
 func Keys(kv, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.EscapedPath(), kvPath) {
@@ -107,7 +109,7 @@ func NoPath(r *http.Request) *respond.Problem {
 		Text: "no such path: " + respond.Quote(r.URL.Path)}
 }
 
-// Methods returns the Allow header value for r's path. See server.Methods.
+// Methods returns the Allow header value for r's path.
 func Methods(mux *http.ServeMux, r *http.Request, catchAll string) string {
 	var allowed []string
 	for _, method := range []string{"GET", "HEAD", "POST", "PUT", "PATCH", "DELETE"} {
