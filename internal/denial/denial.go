@@ -31,9 +31,5 @@ func NeedsKey(why string) bool { return why == NoKey || why == BadKey }
 
 // NeedsControl reports whether the reason why a viewer may only watch (trace.Header.Why) says that
 // no token would help, because commands are possible only through 'raftarium attach
-// --allow-control'. It also recognizes the reasons that release 0.7 and earlier send.
-func NeedsControl(why string) bool {
-	return strings.Contains(why, "--allow-control") ||
-		strings.HasPrefix(why, "'raftarium attach' forwards no commands") ||
-		(strings.HasPrefix(why, "servers ") && strings.HasSuffix(why, "' can only be watched"))
-}
+// --allow-control'.
+func NeedsControl(why string) bool { return strings.Contains(why, "--allow-control") }

@@ -203,9 +203,8 @@ func (c *Client) Bytes(ctx context.Context, pos, size uint64) ([]byte, Place, er
 
 // Call calls a function that the servers have registered under a name, at the leader if one is
 // known. It is repeated only while no server can be reached. After a *RefusedError, none of the
-// function's proposals was or will be applied; servers up to release 0.5 do not check that. If the
-// function fails after a proposal, returns a plain error or panics, the error is an *UnknownError,
-// as it is for a result of more than 4 MiB.
+// function's proposals was or will be applied. If the function fails after a proposal, returns a
+// plain error or panics, the error is an *UnknownError, as it is for a result of more than 4 MiB.
 func (c *Client) Call(ctx context.Context, name string, body []byte) ([]byte, error) {
 	body = bytes.Clone(body) // as in Append
 	r, err := c.do(ctx, &request{method: http.MethodPost, path: "/v1/call/" + url.PathEscape(name),

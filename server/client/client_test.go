@@ -231,14 +231,14 @@ func TestWritesGoOnThroughAFailOver(t *testing.T) {
 	}
 }
 
-// fake is a server of an older version, which has no pipes. It answers as it is told, and counts.
+// fake is a server behind a proxy without websockets. It answers as it is told, and counts.
 func fake(t *testing.T, answers func(n int64, w http.ResponseWriter, r *http.Request)) (
 	*client.Client, *atomic.Int64) {
 	t.Helper()
 	var n atomic.Int64
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/v1/status" {
-			_, _ = io.WriteString(w, `{"id":1,"leader":null}`)
+			_, _ = io.WriteString(w, `{"id":1,"cluster":"fake","leader":null}`)
 			return
 		}
 		if r.URL.Path == "/v1/pipe" {

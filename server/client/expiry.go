@@ -51,9 +51,7 @@ func (c *Client) Renew(ctx context.Context, key string, ttl time.Duration) (Plac
 		Text: "the key " + strconv.Quote(key) + " has no TTL to renew; specify one"}
 }
 
-// commitTTL commits cmd with the TTL d, which may be 0 only for a renewal. The TTL is always sent
-// inside the binary-encoded command, never as a query parameter. A server that predates TTLs
-// rejects the encoded command, whereas it would ignore the parameter and store the key permanently.
+// commitTTL commits cmd with the TTL d, which may be 0 only for a renewal.
 func (c *Client) commitTTL(ctx context.Context, cmd machine.Command, d time.Duration) (at Place,
 	err error) {
 	if d != 0 || cmd.Op != machine.OpRenew {

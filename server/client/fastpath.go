@@ -27,7 +27,7 @@ func (c *Client) send(ctx context.Context, q *request, addr string, conn *multip
 		return nil, err
 	}
 	command := q.command
-	if since, guarded := c.guard(q); guarded && conn.AcceptsGuards() {
+	if since, guarded := c.guard(q); guarded {
 		command = machine.Guard(since, command)
 	}
 	p := &call{addr: addr, conn: conn, done: make(chan struct{})}

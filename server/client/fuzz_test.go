@@ -25,7 +25,7 @@ type says struct {
 // RoundTrip implements http.RoundTripper.
 func (s says) RoundTrip(r *http.Request) (*http.Response, error) {
 	if s.hidesStatus && (r.URL.Path == "/v1/status" || r.URL.Query().Has("keys-only")) {
-		s = says{code: http.StatusNotFound}
+		s = says{code: http.StatusNotFound, header: http.Header{wire.HeaderCluster: {"fake"}}}
 	}
 	return &http.Response{StatusCode: s.code, Status: http.StatusText(s.code), Header: s.header,
 		Body: io.NopCloser(strings.NewReader(s.body)), Request: r}, nil

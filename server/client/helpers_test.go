@@ -47,8 +47,10 @@ var frontends = map[string]frontend{
 	"http without status": func(p *httputil.ReverseProxy) http.Handler {
 		return hiding(p, "/pipe", "/status")
 	},
-	"older pipe": func(p *httputil.ReverseProxy) http.Handler { return older(p) },
-	"older http": func(p *httputil.ReverseProxy) http.Handler { return hiding(older(p), "/pipe") },
+	"pipe without header": dropClusterHeader,
+	"http without header": func(p *httputil.ReverseProxy) http.Handler {
+		return hiding(dropClusterHeader(p), "/pipe")
+	},
 }
 
 // hiding returns a handler that responds with 404 to paths that end in one of the suffixes, and
@@ -65,9 +67,8 @@ func hiding(next http.Handler, suffixes ...string) http.Handler {
 	})
 }
 
-// older is a frontend that makes a server behave like release 0.2, which
-// neither checks nor sends wire.HeaderCluster.
-func older(p *httputil.ReverseProxy) http.Handler {
+// dropClusterHeader is a frontend that removes wire.HeaderCluster from requests and responses.
+func dropClusterHeader(p *httputil.ReverseProxy) http.Handler {
 	p.ModifyResponse = func(r *http.Response) error {
 		r.Header.Del(wire.HeaderCluster)
 		return nil

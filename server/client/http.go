@@ -32,7 +32,7 @@ func (c *Client) overHTTP(ctx context.Context, q *request, addr string) (respons
 		req.Header.Set(wire.HeaderSession, q.session)
 		req.Header.Set(wire.HeaderSeq, strconv.FormatUint(q.seq, 10))
 	}
-	if since, guarded := c.guard(q); guarded { // older servers ignore this header
+	if since, guarded := c.guard(q); guarded {
 		req.Header.Set(wire.HeaderSince, strconv.FormatUint(uint64(since), 10))
 	}
 

@@ -109,9 +109,33 @@ func TestEndpointsOfTwoClustersAreRefused(t *testing.T) {
 	}
 }
 
+func TestNoWriteIsSentToAServerThatDoesNotReportItsCluster(t *testing.T) {
+	t.Parallel()
+	for want, status := range map[string]http.HandlerFunc{
+		"a proxy must forward /v1/status or the header X-Raftarium-Cluster": http.NotFound,
+		"names no cluster": func(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteString(w, "{}") },
+	} {
+		mux := http.NewServeMux()
+		mux.Handle("/v1/status", status)
+		mux.HandleFunc("/", func(_ http.ResponseWriter, r *http.Request) {
+			if r.Method != http.MethodGet || r.URL.Path == "/v1/pipe" {
+				t.Errorf("the server has received %s %s", r.Method, r.URL)
+			}
+		})
+		s := httptest.NewServer(mux)
+		t.Cleanup(s.Close)
+
+		c := dial(t, client.Options{Give: time.Second}, s.Listener.Addr().String())
+		_, err := c.Put(t.Context(), "k", nil)
+		if !errors.As(err, new(*client.RefusedError)) || !strings.Contains(err.Error(), want) {
+			t.Errorf("got %v, want a refusal with %q", err, want)
+		}
+	}
+}
+
 func TestFollowEndsWhenTheClusterIsReplaced(t *testing.T) {
 	t.Parallel()
-	for _, name := range []string{"pipe", "older pipe"} {
+	for _, name := range []string{"pipe", "pipe without header"} {
 		ctx, cancel := context.WithTimeout(t.Context(), patience)
 		defer cancel()
 		old := newSingle(t, ports.MustReserve(t, 1)[0], "ledger", frontends[name])

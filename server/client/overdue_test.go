@@ -52,7 +52,8 @@ func newFakeCluster(t *testing.T) *fakeCluster {
 func (s *fakeCluster) addr(i int) string { return s.servers[i].Listener.Addr().String() }
 
 func (s *fakeCluster) answer(i int, w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/v1/pipe" { // imitate an older release, which has no multiplexing
+	w.Header().Set(wire.HeaderCluster, "fake")
+	if r.URL.Path == "/v1/pipe" { // imitate a proxy without websockets
 		http.NotFound(w, r)
 		return
 	}
@@ -75,7 +76,7 @@ func (s *fakeCluster) answer(i int, w http.ResponseWriter, r *http.Request) {
 	}
 	s.statuses[i].Add(1)
 	s.mu.Lock()
-	st := wire.Metadata{ID: raft.NodeID(i + 1), Term: s.term, Leader: &s.leader}
+	st := wire.Metadata{ID: raft.NodeID(i + 1), Cluster: "fake", Term: s.term, Leader: &s.leader}
 	if first := raft.NodeID(1); i == 0 && s.cut.Load() {
 		st.Term, st.Leader = 1, &first
 	}

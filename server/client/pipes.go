@@ -14,9 +14,9 @@ import (
 )
 
 // The client sends its key-value requests and ledger appends over one multiplexed websocket
-// connection per server, called a pipe. Older servers and some proxies do not support pipes. The
-// client then uses plain HTTP for httpFallback, and tries a pipe again afterwards. A pipe that has
-// been unused for idleTimeout is closed.
+// connection per server, called a pipe. Some proxies do not support websockets. The client then
+// uses plain HTTP for httpFallback, and tries a pipe again afterwards. A pipe that has been unused
+// for idleTimeout is closed.
 const (
 	httpFallback = time.Minute
 	idleTimeout  = time.Minute

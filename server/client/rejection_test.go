@@ -114,11 +114,11 @@ func publish(t *testing.T, c *client.Client, kind, value string, values <-chan s
 	}
 }
 
-// refuseHost responds like a member of release 0.6 that has another name.
+// refuseHost responds like a member that has another name.
 func refuseHost(w http.ResponseWriter, _ *http.Request) {
 	w.WriteHeader(http.StatusForbidden)
 	_, _ = io.WriteString(w, `{"error":"the host \"pod1:7001\" is not allowed here; to allow it, `+
-		`start the server with --allow-host pod1","outcome":"refused"}`)
+		`start the server with --allow-host pod1","outcome":"refused","why":"hostNotAllowed"}`)
 }
 
 func TestClientsOutlastANameThatLeadsElsewhere(t *testing.T) {

@@ -300,15 +300,9 @@ func outcomeOf(e *endpoint.StatusError, q *request, addr string) error {
 		status >= 500 && b.Outcome == "":
 		return &UnknownError{explainedError{reason, e}}
 	case e.UnknownGroup():
-	case q.encoded && (status == http.StatusNotFound || status == http.StatusMethodNotAllowed):
-		b.Error = "the server has an older version, which does not know this request"
-	case q.write && b.Why == errcode.UnknownOperation:
-		status = http.StatusConflict
-		b.Error = addr + " has an older version, which does not know this kind of write; upgrade " +
-			"it first"
 	case b.Outcome == "" || b.Why == errcode.UnknownPath:
 		// The response comes from a proxy, or is about the route, so it says nothing of the key.
-	case status == http.StatusNotFound && q.method != http.MethodPost:
+	case status == http.StatusNotFound && q.method != http.MethodPost && !q.encoded:
 		return ErrNotFound
 	}
 	return &RefusedError{Status: status, Why: b.Why, Text: b.Error, response: e}

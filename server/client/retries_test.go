@@ -1,6 +1,8 @@
 package client_test
 
 import (
+	"bytes"
+	"context"
 	"errors"
 	"io"
 	"net/http"
@@ -11,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/coder/websocket"
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft/machine"
@@ -81,6 +84,33 @@ func TestARetryAfterAnEvictionIsNotApplied(t *testing.T) {
 	}
 	if _, err := c.Put(t.Context(), "owner", []byte("third")); err != nil {
 		t.Errorf("the next write: %v", err)
+	}
+}
+
+func TestAWriteIsGuardedIfAProxyDropsTheClusterFromTheHandshake(t *testing.T) {
+	t.Parallel()
+	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	defer cancel()
+	var guarded atomic.Bool
+	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/v1/status" {
+			_, _ = io.WriteString(w, `{"id":1,"cluster":"fake","leader":1,"nodes":[{"commitIndex":123456}]}`)
+			return
+		}
+		defer cancel()
+		socket, err := websocket.Accept(w, r, nil)
+		if err != nil {
+			return
+		}
+		defer socket.CloseNow()
+		_, frame, _ := socket.Read(ctx)
+		guarded.Store(bytes.Contains(frame, machine.Guard(123456, nil)))
+	}))
+	t.Cleanup(s.Close)
+
+	_, _ = dial(t, longTimeouts, s.Listener.Addr().String()).Put(ctx, "k", nil) // gets no response
+	if !guarded.Load() {
+		t.Error("the write has no retry guard")
 	}
 }
 

@@ -102,14 +102,11 @@ type watcher struct {
 	connected bool // a server has accepted the watch at least once
 
 	// These fields describe the attempts since a server last accepted the watch.
-	unable map[string]bool // the servers that predate watches or have discarded index opt.From
+	discarded map[string]bool // the servers that have discarded index opt.From
 	// set if any server has discarded index opt.From; its First is the lowest that was reported
 	compacted   *CompactedError
 	compactedAt time.Time // when a server first reported that it had discarded opt.From
 }
-
-// errOldServer reports that a server runs a release without the watch API.
-var errOldServer = errors.New("the server has an older version, which cannot watch keys")
 
 // run streams changes, and fails over to another server whenever a stream ends. It returns
 // errStopped if the caller has stopped the iteration.
@@ -165,18 +162,13 @@ func (w *watcher) handleError(ctx context.Context, addr string, err error) error
 	case errors.As(err, &compacted):
 		if w.compacted == nil {
 			w.compacted, w.compactedAt = compacted, time.Now()
+			w.discarded = map[string]bool{}
 		}
 		w.compacted.First = min(w.compacted.First, compacted.First)
-	case errors.Is(err, errOldServer):
+		w.discarded[addr] = true
 	case isFinal(err):
 		return err
-	default:
-		return nil
 	}
-	if w.unable == nil {
-		w.unable = map[string]bool{}
-	}
-	w.unable[addr] = true
 	return nil
 }
 
@@ -185,15 +177,14 @@ func (w *watcher) handleError(ctx context.Context, addr string, err error) error
 // changes, the watcher therefore waits up to Options.Attempt for the servers that have not
 // responded.
 func (w *watcher) checkExhausted() error {
+	if w.compacted == nil {
+		return nil
+	}
 	undecided := slices.ContainsFunc(w.client.pool.Addresses(), func(addr string) bool {
-		return !w.unable[addr]
+		return !w.discarded[addr]
 	})
-	switch {
-	case w.compacted != nil && (!undecided || time.Since(w.compactedAt) > w.client.opt.Attempt):
+	if !undecided || time.Since(w.compactedAt) > w.client.opt.Attempt {
 		return w.compacted
-	case !undecided:
-		return &RefusedError{Status: http.StatusNotImplemented, Text: "all servers have an " +
-			"older version, which cannot watch keys; upgrade them"}
 	}
 	return nil
 }
@@ -204,11 +195,8 @@ func (w *watcher) notConnected(last error) error {
 	switch {
 	case w.compacted != nil:
 		return w.compacted
-	case errors.As(last, &refused) && (refused.Status != 0 || len(w.unable) == 0):
+	case errors.As(last, &refused):
 		return last
-	case len(w.unable) > 0:
-		return &RefusedError{Status: http.StatusNotImplemented, Text: "the servers that respond " +
-			"have an older version, which cannot watch keys; upgrade them"}
 	}
 	return &RefusedError{Text: "no server accepted the watch: " + asReason(last).Error()}
 }

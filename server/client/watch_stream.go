@@ -15,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/watch"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 )
 
 const (
@@ -66,7 +65,7 @@ func (w *watcher) stream(ctx context.Context, addr string, deadline time.Time) (
 
 		if line.Error == "" && !accepted {
 			endpoint.ObserverOf(ctx).Receiving(addr)
-			accepted, w.connected, w.unable, w.compacted = true, true, nil, nil
+			accepted, w.connected, w.discarded, w.compacted = true, true, nil, nil
 		}
 		if err := w.deliver(&line); err != nil {
 			return accepted, err
@@ -96,17 +95,10 @@ func (w *watcher) open(ctx context.Context, addr string) (io.ReadCloser, error) 
 	}
 
 	defer func() { _ = resp.Body.Close() }() // a close error does not affect the result
-	err = cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
-	refused, _ := errors.AsType[*RefusedError](err)
-	switch status := resp.StatusCode; {
-	case status == http.StatusGone:
+	if resp.StatusCode == http.StatusGone {
 		return nil, &CompactedError{From: w.opt.From, First: parsePlace(resp.Header).Index}
-	// older servers serve only the web UI's websocket at this path
-	case status == http.StatusUpgradeRequired,
-		refused != nil && refused.Why == errcode.UnknownPath:
-		return nil, errOldServer
 	}
-	return nil, err
+	return nil, cmp.Or(streamError(resp, addr), fmt.Errorf("%s answered %s", addr, resp.Status))
 }
 
 // deliver yields the changes in a line and advances opt.From. One line holds all changes of a log

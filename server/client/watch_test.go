@@ -75,7 +75,7 @@ func watchServers(t *testing.T, handlers ...http.HandlerFunc) (addrs []string) {
 		mux := http.NewServeMux()
 		mux.Handle("/v1/watch", handler)
 		mux.HandleFunc("/v1/status", func(w http.ResponseWriter, _ *http.Request) {
-			_, _ = io.WriteString(w, "{}")
+			_, _ = io.WriteString(w, `{"cluster":"fake"}`)
 		})
 		s := httptest.NewServer(mux)
 		t.Cleanup(s.Close)
@@ -137,8 +137,6 @@ func TestWatchResumesAfterTheLastCompleteLine(t *testing.T) {
 
 func TestWatchTriesAllServersBeforeItFails(t *testing.T) {
 	t.Parallel()
-	old := refuse(http.StatusUpgradeRequired, "", "")
-	oldLibrary := refuse(http.StatusNotFound, "", "no such path: /v1/watch")
 	gone := refuse(http.StatusGone, "20", "gone")
 	busy := refuse(http.StatusServiceUnavailable, "", "no leader")
 	goneLater := sendLines(`{"index":2,"error":"gone","status":410,"firstIndex":10}` + "\n")
@@ -153,12 +151,11 @@ func TestWatchTriesAllServersBeforeItFails(t *testing.T) {
 		opt     client.Options
 		says    string // a substring of the expected error; empty if none is expected
 	}{
-		"one has it": {servers: []http.HandlerFunc{old, gone, oldLibrary, recovers}},
-		"none has it": {[]http.HandlerFunc{gone, old, goneLater}, client.Options{},
+		"one has it": {servers: []http.HandlerFunc{gone, recovers}},
+		"none has it": {[]http.HandlerFunc{gone, goneLater}, client.Options{},
 			"index 3 are no longer retained; the oldest retained index is 10"},
 		"one stays unavailable": {[]http.HandlerFunc{gone, busy}, client.Options{Attempt: short},
 			"the oldest retained index is 20"},
-		"all are old":  {[]http.HandlerFunc{old, oldLibrary}, client.Options{}, "older version"},
 		"all are busy": {[]http.HandlerFunc{busy}, client.Options{Give: short}, "refused"},
 		"wrong token": {[]http.HandlerFunc{refuse(http.StatusUnauthorized, "", "wrong token")},
 			client.Options{}, "wrong token"},

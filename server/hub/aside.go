@@ -9,8 +9,8 @@ import (
 )
 
 // Besides the binary frames with events, the hub can send JSON text frames with supplementary data,
-// called asides. A browser opts in with the query parameter "aside" in its websocket URL. Older
-// pages and other clients do not, and never receive text frames.
+// called asides. A browser opts in with the query parameter "aside" in its websocket URL. Other
+// clients do not, and never receive text frames.
 
 // aside is a JSON message with supplementary data, which the hub sends to browsers as a websocket
 // text frame. For compatibility, fields may be added but never removed or changed.

@@ -8,30 +8,29 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
-func TestAnOlderServerRefusesASnapshotWithAReason(t *testing.T) {
-	older := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		respond.WriteProblem(w, api.NoPath(r)) // the response of release 0.5
+func TestASnapshotOfAllServersContinuesAfterAFailure(t *testing.T) {
+	failing := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		respond.WriteProblem(w, &respond.Problem{Status: http.StatusConflict, Text: "no snapshot"})
 	}))
-	defer older.Close()
+	defer failing.Close()
 	var requests atomic.Int32
 	current := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
 		requests.Add(1)
 	}))
 	defer current.Close()
 
-	s := &Supervisor{cluster: cluster{Nodes: 2}, asker: older.Client(),
+	s := &Supervisor{cluster: cluster{Nodes: 2}, asker: failing.Client(),
 		nodes: map[raft.NodeID]*process{1: {id: 1}, 2: {id: 2}}}
 	for _, p := range s.nodes {
 		p.Cmd = new(exec.Cmd) // counts as running
 	}
 	s.roster = &roster{held: s.cluster, addresses: map[raft.NodeID]string{
-		1: older.Listener.Addr().String(), 2: current.Listener.Addr().String()}}
+		1: failing.Listener.Addr().String(), 2: current.Listener.Addr().String()}}
 
-	const want = "S1 is too old to take a snapshot on request; upgrade it"
+	const want = "no snapshot"
 	for _, id := range []raft.NodeID{1, 0} {
 		if err := s.snapshot(t.Context(), id); err == nil || err.Error() != want {
 			t.Errorf("snapshot of node %d: got %v, want %q", id, err, want)

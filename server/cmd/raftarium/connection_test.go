@@ -22,7 +22,7 @@ import (
 func oneServer(t *testing.T) (address string) {
 	t.Helper()
 	self := raft.NodeID(1)
-	st := wire.Metadata{ID: self, Term: 1, Leader: &self,
+	st := wire.Metadata{ID: self, Cluster: "fake", Term: 1, Leader: &self,
 		Configuration: wire.Configuration{Voters: []raft.NodeID{self}}}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Authorization") != "Bearer "+servedSecret {

@@ -2,10 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
-	"fmt"
-	"io"
-	"net/http"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -19,10 +15,6 @@ import (
 // jsonTTLHelp is the paragraph about TTLs in the help of the commands that read keys.
 const jsonTTLHelp = "With --json, a key that expires has the field ttl. It is the time to live " +
 	"with which the key was last written or renewed, not the time that remains."
-
-// ttlsUnknown is printed on standard error, so that a key without a ttl field is not mistaken for a
-// permanent one.
-const ttlsUnknown = "warning: the server has an older version, which does not report TTLs"
 
 // readPage reads one page of keys, with a stale read if --stale is set.
 func (a *connection) readPage(ctx context.Context, c *client.Client,
@@ -40,13 +32,6 @@ func (a *connection) readValue(ctx context.Context, c *client.Client, key string
 		return c.GetStale(ctx, key)
 	}
 	return c.Get(ctx, key)
-}
-
-// mayPredateTTLs reports whether err could be an older server's response to a query for TTLs.
-func mayPredateTTLs(err error) bool {
-	var refused *client.RefusedError
-	return errors.As(err, &refused) && refused.Status != 0 &&
-		refused.Status != http.StatusServiceUnavailable
 }
 
 // listedKey is the JSON form of a key that was read. As in the HTTP API, data that is not valid
@@ -79,17 +64,13 @@ type keyJSON struct {
 }
 
 // getJSON reads a key as a range of one key, because that returns its value and TTL atomically.
-func (a *connection) getJSON(ctx context.Context, c *client.Client, key string,
-	warnings io.Writer) (keyJSON, error) {
-	page, at, err := a.readPage(ctx, c, machine.List{From: key, To: key + "\x00", TTLs: true})
-	// Only a plain read reports that a key is too long.
-	if len(key) > machine.MaxKey || mayPredateTTLs(err) {
-		var value []byte
-		if value, at, err = a.readValue(ctx, c, key); err == nil {
-			page = machine.Page{Entries: []machine.KeyValue{{Key: key, Value: string(value)}}}
-			fmt.Fprintln(warnings, ttlsUnknown)
-		}
+func (a *connection) getJSON(ctx context.Context, c *client.Client, key string) (keyJSON, error) {
+	if len(key) > machine.MaxKey { // only a plain read reports that a key is too long
+		_, _, err := a.readValue(ctx, c, key)
+		return keyJSON{}, err
 	}
+
+	page, at, err := a.readPage(ctx, c, machine.List{From: key, To: key + "\x00", TTLs: true})
 	switch {
 	case err != nil:
 		return keyJSON{}, err

@@ -88,7 +88,7 @@ func getCommand() *cobra.Command {
 			return a.call(cmd, "getting "+quote(args[0]), func(ctx context.Context,
 				c *client.Client) error {
 				if a.json {
-					key, err := a.getJSON(ctx, c, args[0], cmd.ErrOrStderr())
+					key, err := a.getJSON(ctx, c, args[0])
 					if err != nil {
 						return noValue(err)
 					}

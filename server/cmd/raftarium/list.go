@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"strconv"
 	"strings"
 
@@ -43,8 +42,7 @@ func listCommand() *cobra.Command {
 		ValidArgsFunction: o.completeKeys, RunE: func(cmd *cobra.Command, args []string) error {
 			return o.callMany(cmd.Context(), "listing", func(ctx context.Context,
 				c *client.Client) error {
-				return o.list(ctx, c, strings.Join(args, ""), bufio.NewWriter(cmd.OutOrStdout()),
-					cmd.ErrOrStderr())
+				return o.list(ctx, c, strings.Join(args, ""), bufio.NewWriter(cmd.OutOrStdout()))
 			})
 		},
 	}
@@ -61,19 +59,13 @@ func listCommand() *cobra.Command {
 // list prints the keys page by page. JSON output is streamed as well, so memory use is bounded by
 // one page.
 func (o *listOptions) list(ctx context.Context, c *client.Client, prefix string,
-	out *bufio.Writer, warnings io.Writer) error {
+	out *bufio.Writer) error {
 	l := machine.List{Prefix: prefix, NoValues: !o.values, TTLs: o.json}
 	for printed := uint32(0); ; {
 		if o.limit > 0 {
 			l.Keys = int(min(o.limit-printed, machine.MaxPageKeys))
 		}
 		page, at, err := o.readPage(ctx, c, l)
-		if l.TTLs && mayPredateTTLs(err) {
-			l.TTLs = false
-			if page, at, err = o.readPage(ctx, c, l); err == nil {
-				fmt.Fprintln(warnings, ttlsUnknown)
-			}
-		}
 		if err != nil {
 			return err
 		}

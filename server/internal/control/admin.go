@@ -39,11 +39,7 @@ func (send Sender) Snapshot(ctx context.Context, ids ...raft.NodeID) (first erro
 		return ErrNoServer
 	}
 	for _, id := range ids {
-		err := send.Post(ctx, id, "/v1/admin/snapshot", nil)
-		if p, ok := errors.AsType[*respond.Problem](err); ok && p.Status == http.StatusNotFound {
-			err = fmt.Errorf("%v is too old to take a snapshot on request; upgrade it", id)
-		}
-		first = cmp.Or(first, err)
+		first = cmp.Or(first, send.Post(ctx, id, "/v1/admin/snapshot", nil))
 	}
 	return first
 }

@@ -28,7 +28,7 @@
 //	group    = (header state* entries* restart)* header state* entries* end
 //
 // A restart occurs only if a server failed in mid-transfer and the output was a stream, which
-// cannot be truncated. Release 0.2 reads format 1 without restarts.
+// cannot be truncated.
 //
 // A snapshot of the key-value store has all keys and sessions, so no entries follow it. In a ledger
 // the entries are the data.

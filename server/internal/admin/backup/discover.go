@@ -2,7 +2,6 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
@@ -15,10 +14,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
-
-// ErrNoRoute is returned, possibly wrapped, by Fetcher.Open if the server is too old to have the
-// requested path.
-var ErrNoRoute = errors.New("it has an older version, which makes no backups")
 
 // getJSON requests a path, with failover, and decodes the first successful response.
 func getJSON[T any](ctx context.Context, f *Fetcher, path string) (v T, err error) {

@@ -23,8 +23,8 @@ type Fetcher struct {
 	// Known are the groups that any reachable server knows to have had data. Unless Group is set,
 	// they are saved in addition to the first group and those in its catalog.
 	Known []string
-	// TLS states that the endpoints are reached over TLS. Older servers, and those behind the port
-	// of 'raftarium run', do not record that in their headers.
+	// TLS states that the endpoints are reached over TLS. The servers behind the port of
+	// 'raftarium run' do not record that in their headers.
 	TLS bool
 	// Progress, if not nil, is called with the number of bytes that have been written.
 	Progress func(written int64)

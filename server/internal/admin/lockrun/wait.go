@@ -112,8 +112,8 @@ func (j *Job) acquire(ctx context.Context, c *client.Client) (*client.Lock, erro
 }
 
 // inspect reads the key's value and TTL atomically, and returns them with the index of the read. It
-// returns fallback if the key does not exist. If the read fails, as it does on servers before
-// release 0.4, it returns fallback and the index 0.
+// returns fallback if the key does not exist. If the read fails, it returns fallback and the index
+// 0.
 func (j *Job) inspect(ctx context.Context, c *client.Client, fallback holder) (holder, raft.Index) {
 	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
 	defer cancel()

@@ -20,7 +20,7 @@ func mockGroups(t *testing.T, leader *raft.NodeID, waits int32) *membership.Chan
 	var changes atomic.Int32
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
-			_ = json.NewEncoder(w).Encode(wire.Metadata{ID: 1, Leader: leader, Members: []wire.MemberStatus{{ID: 1}},
+			_ = json.NewEncoder(w).Encode(wire.Metadata{Cluster: "fake", ID: 1, Leader: leader, Members: []wire.MemberStatus{{ID: 1}},
 				Configuration: wire.Configuration{Voters: []raft.NodeID{1}}})
 		} else if changes.Add(1) <= waits {
 			w.WriteHeader(http.StatusGatewayTimeout)

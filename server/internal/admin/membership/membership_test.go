@@ -22,7 +22,7 @@ func mockLeader(t *testing.T, lag func() int, changes *atomic.Int32, statuses ..
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch r.URL.Path {
 		case "/v1/status":
-			_ = json.NewEncoder(w).Encode(wire.Metadata{ID: 1, Leader: new(raft.NodeID(1)),
+			_ = json.NewEncoder(w).Encode(wire.Metadata{Cluster: "fake", ID: 1, Leader: new(raft.NodeID(1)),
 				Members: []wire.MemberStatus{{ID: 1}, {ID: 2}},
 				Configuration: wire.Configuration{Voters: []raft.NodeID{1},
 					Learners: []raft.NodeID{2}}})

@@ -66,7 +66,7 @@ func mockCluster(t *testing.T, onTransfer func(http.ResponseWriter),
 			onTransfer(w)
 		case "/v1/status":
 			leader, term := current()
-			_ = json.NewEncoder(w).Encode(wire.Metadata{ID: leader, Leader: &leader, Term: term,
+			_ = json.NewEncoder(w).Encode(wire.Metadata{Cluster: "fake", ID: leader, Leader: &leader, Term: term,
 				Members:       []wire.MemberStatus{{ID: 1}, {ID: 2}, {ID: 3}},
 				Configuration: wire.Configuration{Voters: []raft.NodeID{1, 2, 3}}})
 		}

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 )
@@ -142,8 +141,6 @@ func (c *Cluster) BackupServers(ctx context.Context) (endpoint.Failover, error) 
 			return endpoint.Fatal(TokenError{r})
 		case r.Status == http.StatusServiceUnavailable, r.Status == http.StatusGatewayTimeout:
 			return endpoint.Busy(r)
-		case r.Status == http.StatusNotFound && r.Outcome != "" && !r.UnknownGroup():
-			return backup.ErrNoRoute
 		}
 		return err
 	}

@@ -16,7 +16,7 @@ func TestAddingAGroupStatesAnUnknownOutcomeOnce(t *testing.T) {
 	var attempts atomic.Int32
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodGet {
-			fmt.Fprint(w, `{"id":1,"leader":1,"members":[{"id":1}]}`)
+			fmt.Fprint(w, `{"id":1,"cluster":"fake","leader":1,"members":[{"id":1}]}`)
 			return
 		}
 		if attempts.Add(1) == 2 {

@@ -199,8 +199,7 @@ func (c *collector) probe(ctx context.Context, address string, grace time.Durati
 	return c.direct(c.pool.ProbeAll(ctx, []string{address}, round)[0])
 }
 
-// errNoRelay reports that a server did not forward a status request. Servers of release 0.3 and
-// older respond with their own status instead.
+// errNoRelay reports that a server did not respond with the requested member's status.
 var errNoRelay = errors.New("the request was not forwarded")
 
 // unreachableError is a server's explanation why it could not forward a request to a member.

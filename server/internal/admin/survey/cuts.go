@@ -20,7 +20,7 @@ type Cut struct {
 func cutsIn(group string, statuses []wire.Metadata) (cuts []Cut) {
 	var links []wire.CutLink
 	for i := range statuses {
-		links = append(links, CutsOf(&statuses[i])...)
+		links = append(links, statuses[i].Cuts...)
 	}
 	slices.SortFunc(links, func(a, b wire.CutLink) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To),
@@ -30,21 +30,6 @@ func cutsIn(group string, statuses []wire.Metadata) (cuts []Cut) {
 		return a.Direction == b.Direction && (a.ExpiresInMillis == 0) == (b.ExpiresInMillis == 0)
 	}) {
 		cuts = append(cuts, Cut{link, group})
-	}
-	return cuts
-}
-
-// CutsOf returns the cuts in a server's status. For release 0.7 and earlier, which do not report
-// Metadata.Cuts, it converts Metadata.Cut.
-func CutsOf(status *wire.Metadata) (cuts []wire.CutLink) {
-	if status.Cuts != nil || status.Cut == nil {
-		return status.Cuts
-	}
-	for _, id := range status.Cut.To {
-		cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: status.ID, To: id}})
-	}
-	for _, id := range status.Cut.From {
-		cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: id, To: status.ID}})
 	}
 	return cuts
 }

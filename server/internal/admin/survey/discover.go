@@ -6,9 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
@@ -44,7 +42,7 @@ func TakeInventory(ctx context.Context, c Cluster) (*Inventory, error) {
 	for _, name := range append([]string{wire.FirstGroup}, names...) {
 		g := s.collector.newestStatus(name)
 		all.Groups = append(all.Groups, g)
-		// Release 0.8 keeps no inventory, and the commit index may be 0 after a restart.
+		// The inventory may be incomplete, and the commit index may be 0 after a restart.
 		if g.CommitIndex > 0 || (g.Term > 0 && !isComplete) {
 			all.WithData = append(all.WithData, name)
 		}
@@ -123,9 +121,6 @@ func (c *collector) listGroups(ctx context.Context, r *report) error {
 	ctx, cancel := context.WithTimeout(ctx, c.remote.Round(gracePeriod).Timeout)
 	defer cancel()
 	body, err := c.get(ctx, r.Address, "/v1/groups")
-	if e, ok := errors.AsType[*endpoint.StatusError](err); ok && e.Status == http.StatusNotFound {
-		return nil // release 0.1 has no groups
-	}
 	if err != nil {
 		return err
 	}

@@ -1,14 +1,12 @@
 package survey
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/wire"
@@ -71,23 +69,6 @@ func sampleValue(metrics, name string, labels ...string) (float64, bool) {
 func durationIn(metrics, name string, labels ...string) raft.Time {
 	seconds, _ := sampleValue(metrics, name, labels...)
 	return raft.Time(math.Round(seconds * float64(raft.Second)))
-}
-
-// reportFromMetrics reconstructs the slow disk, the stalls and the slow links of a server of
-// release 0.11 or earlier, whose status has no report.
-func reportFromMetrics(metrics, label string, peers []raft.NodeID) *observation.Report {
-	r := &observation.Report{}
-	r.KnownSlowDisk.Took = durationIn(metrics, "raftarium_slow_fsync_seconds", label)
-	r.KnownSlowDisk.OutsideFsync = durationIn(metrics, "raftarium_slow_write_seconds", label) > 0
-	r.Stalls.Total = durationIn(metrics, "raftarium_stalled_seconds", label)
-
-	for _, peer := range peers {
-		link := observation.Link{Peer: peer}
-		link.RoundTrip.Took = durationIn(metrics, "raftarium_slow_round_trip_seconds", label,
-			fmt.Sprintf(`peer="%v"`, peer))
-		r.Links = append(r.Links, link)
-	}
-	return r
 }
 
 // readCertificates adds a warning if a server's metrics show that its certificate or the CA

@@ -27,7 +27,7 @@ func (s *Survey) readLatency(r *Server, metrics, label string) {
 
 	report := r.observed
 	if report == nil {
-		report = reportFromMetrics(metrics, label, s.ids)
+		return
 	}
 
 	if disk := report.KnownSlowDisk; disk.Took > 0 {

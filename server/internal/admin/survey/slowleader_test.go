@@ -15,7 +15,8 @@ func TestOnlyASlowLeaderWithAFasterVoterGetsAdvice(t *testing.T) {
 		for i, slow := range c.slow {
 			r := Server{ID: raft.NodeID(i + 1), Role: "follower", Member: "voter"}
 			if slow {
-				s.readLatency(&r, "raftarium_slow_fsync_seconds 0.7\n", "")
+				r.observed = slowDisk(700, false)
+				s.readLatency(&r, "# metrics\n", "")
 			}
 			s.Servers = append(s.Servers, r)
 		}

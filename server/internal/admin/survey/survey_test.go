@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/wire"
@@ -116,18 +117,26 @@ func TestThroughATunnelConclusionsComeFromTheMembers(t *testing.T) {
 	}
 }
 
+func slowDisk(millis raft.Time, outsideFsync bool) *observation.Report {
+	return &observation.Report{KnownSlowDisk: observation.SlowDisk{Took: millis * raft.Millisecond,
+		OutsideFsync: outsideFsync}}
+}
+
+func slowRoundTrip(peer raft.NodeID, millis raft.Time) observation.Link {
+	return observation.Link{Peer: peer, RoundTrip: observation.Slow{Took: millis * raft.Millisecond}}
+}
+
 func TestStatusNamesSlowDisksAndLinks(t *testing.T) {
 	const metrics = `raftarium_election_timeout_seconds{node="S1"} 1.68
 raftarium_election_timeout_seconds{node="S2"} 1.23
-raftarium_slow_fsync_seconds{node="S1"} 0
-raftarium_slow_fsync_seconds{node="S2"} 0.41
-raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.3
 `
 	// Both servers run, and are in different terms during an election.
 	s := &Survey{Term: 8, ids: []raft.NodeID{1, 2},
 		Members: wire.Configuration{Voters: []raft.NodeID{1, 2}},
 		Servers: []Server{{ID: 1, Member: "voter", Role: "candidate", Term: 8},
 			{ID: 2, Member: "voter", Role: "follower", Term: 7}}}
+	s.Servers[0].observed = &observation.Report{Links: []observation.Link{slowRoundTrip(2, 300)}}
+	s.Servers[1].observed = slowDisk(410, false)
 	s.readLatency(&s.Servers[0], metrics, `node="S1"`)
 	s.readLatency(&s.Servers[1], metrics, `node="S2"`)
 	s.addSlowLinks()
@@ -143,21 +152,21 @@ raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.3
 
 func TestStatusDoesNotCallASlowWriteAnFsync(t *testing.T) {
 	s := &Survey{}
-	s.readLatency(&Server{ID: 1}, "raftarium_slow_fsync_seconds 0.6\nraftarium_slow_write_seconds 0.6\n", "")
+	s.readLatency(&Server{ID: 1, observed: slowDisk(600, true)}, "# metrics\n", "")
 	if got := strings.Join(s.Slow, "; "); got != "write plus fsync on S1 takes 600 ms" {
 		t.Errorf("status reports %q", got)
 	}
 }
 
 func TestStatusNamesALinkOnceAndBlamesAStallInsteadOfItsLinks(t *testing.T) {
-	const metrics = `raftarium_slow_round_trip_seconds{node="S1",peer="S2"} 0.16
-raftarium_slow_round_trip_seconds{node="S2",peer="S1"} 0.17
-raftarium_slow_round_trip_seconds{node="S2",peer="S3"} 0.34
-raftarium_stalled_seconds{node="S3"} 7.7
-`
+	reports := map[raft.NodeID]*observation.Report{
+		1: {Links: []observation.Link{slowRoundTrip(2, 160)}},
+		2: {Links: []observation.Link{slowRoundTrip(1, 170), slowRoundTrip(3, 340)}},
+		3: {Stalls: observation.Stalls{Total: 7700 * raft.Millisecond}},
+	}
 	s := &Survey{Leader: 2, ids: []raft.NodeID{1, 2, 3}}
 	for _, id := range s.ids {
-		s.readLatency(&Server{ID: id}, metrics, `node="`+id.String()+`"`)
+		s.readLatency(&Server{ID: id, observed: reports[id]}, "# metrics\n", "")
 	}
 	s.addSlowLinks()
 	want := "the process of S3 recently did not run for 7700 ms; a round trip from S2 to S1 takes 170 ms"

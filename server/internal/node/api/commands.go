@@ -135,8 +135,7 @@ func sessionOf(command []byte) (id uuid.UUID, seq uint64) {
 
 // setSession prepares an encoded command for forwarding over HTTP. It sets the session headers,
 // which make the request safe to retry. It also moves the command's retry guard (a machine.Guard
-// prefix; see retries.go) to a header, and returns the command without it. An older leader ignores
-// the header, whereas it would append the unknown prefix to its log.
+// prefix; see retries.go) to a header, and returns the command without it.
 func setSession(h http.Header, command []byte) []byte {
 	command, since, guarded := machine.Unguard(command)
 	if guarded {

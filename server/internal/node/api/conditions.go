@@ -26,7 +26,7 @@ func CheckParameters(route writeparams.Route, writeError func(http.ResponseWrite
 }
 
 // serveConditional handles a PUT or DELETE that has a condition or a TTL. It forwards the write as
-// an encoded command, because an older leader would ignore unknown query parameters.
+// an encoded command.
 func (s *Service) serveConditional(w http.ResponseWriter, r *http.Request, cmd *machine.Command,
 	is machine.Condition) {
 	write := machine.Write{Key: cmd.Key, If: is, Expect: cmd.Expect}

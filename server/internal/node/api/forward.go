@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptrace"
@@ -142,6 +143,21 @@ func (e *leaderResponse) write(w http.ResponseWriter) {
 	w.Header().Set("Cache-Control", "no-store")
 	w.WriteHeader(e.StatusCode)
 	_, _ = w.Write(e.body)
+}
+
+// problem converts an unsuccessful response into an error. If its body is not an error of the API,
+// the response comes from a proxy or another program.
+func (e *leaderResponse) problem() *respond.Problem {
+	if p := respond.ReadProblem(e.Response, e.body); p != nil {
+		return p
+	}
+	text := fmt.Sprintf("the leader's address responded with status %d", e.StatusCode)
+	if e.StatusCode >= http.StatusInternalServerError {
+		return &respond.Problem{Status: http.StatusGatewayTimeout, Outcome: raft.OutcomeUnknown,
+			Text: "the outcome is unknown: " + text + "; the request may still be applied"}
+	}
+	return &respond.Problem{Status: http.StatusConflict,
+		Text: text + "; a proxy between the servers must forward all paths under /v1/"}
 }
 
 // idempotent reports whether r is safe to retry, because it is a read or has a session that lets

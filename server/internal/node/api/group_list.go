@@ -97,11 +97,7 @@ func (s *Service) addGroup(ctx context.Context, r *http.Request, body []byte,
 	if err != nil || remote == nil || remote.StatusCode == http.StatusOK {
 		return err
 	}
-	if p := respond.ReadProblem(remote.Response, remote.body); p != nil &&
-		p.Status != http.StatusNotFound {
-		return p
-	}
-	return olderLeader()
+	return remote.problem()
 }
 
 // addGroupLocal implements AddGroup on the leader.

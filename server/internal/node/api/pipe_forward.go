@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"net/url"
 	"strconv"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
@@ -27,11 +25,7 @@ func (p *pipeConn) forwardAll(leader raft.NodeID, all []loop.Request) {
 	for i := range all {
 		r := &all[i]
 		if err == nil {
-			command := r.Command
-			if p.guarded(r) && !conn.AcceptsGuards() {
-				command, _, _ = machine.Unguard(command)
-			}
-			_, err = conn.Send(p.ctx, kindOf(r), command, func(a *multiplex.Response, err error) {
+			_, err = conn.Send(p.ctx, kindOf(r), r.Command, func(a *multiplex.Response, err error) {
 				p.onForwarded(r, leader, a, err)
 			})
 		}
@@ -138,30 +132,22 @@ func (p *pipeConn) doSingle(ctx context.Context, r *loop.Request) *multiplex.Res
 	return p.replyResponse(r, &reply)
 }
 
-// asHTTP converts a write into the equivalent HTTP request and body. It uses the oldest route that
-// can express the write, because the leader may run an older version.
+// asHTTP converts a write into the equivalent HTTP request and body.
 func (p *pipeConn) asHTTP(r *loop.Request) (*http.Request, []byte) {
 	h := newProposeRequest(p.header)
 	if r.Op == "append" {
 		h.URL.Path = ledgerPath
 		return h, r.Command
 	}
-	command := setSession(h.Header, r.Command)
-	cmd, _ := machine.DecodeCommand(command) // fails only for a batch, handled by default below
-	switch {
-	case cmd.Op == machine.OpPut && cmd.TTL == 0:
-		h.Method = http.MethodPut
-	case cmd.Op == machine.OpDelete:
-		h.Method = http.MethodDelete
-	default:
-		return h, command
-	}
-	h.URL.Path, h.URL.RawPath = kvPath+cmd.Key, kvPath+url.PathEscape(cmd.Key)
-	return h, []byte(cmd.Value)
+	return h, setSession(h.Header, r.Command)
 }
 
 // fromHTTP converts the leader's response to a request from asHTTP into a multiplexed response.
 func fromHTTP(r *loop.Request, remote *leaderResponse) *multiplex.Response {
+	if remote.StatusCode == http.StatusNotFound { // concerns the route or the group, not a key
+		return errorResponse(r, remote.problem())
+	}
+
 	number := func(name string) uint64 {
 		n, _ := strconv.ParseUint(remote.Header.Get(name), 10, 64) // 0 if the header is missing
 		return n
@@ -169,15 +155,8 @@ func fromHTTP(r *loop.Request, remote *leaderResponse) *multiplex.Response {
 	a := &multiplex.Response{ID: r.Tag, Status: remote.StatusCode,
 		Index: raft.Index(number(wire.HeaderIndex)), Term: raft.Term(number(wire.HeaderTerm)),
 		Pos: number(wire.HeaderPos), Body: remote.body}
-	switch {
-	case r.Op == "append" && a.Status == http.StatusOK:
+	if r.Op == "append" && a.Status == http.StatusOK {
 		a.Body = nil
-	case r.Op == "put" && a.Status == http.StatusOK, r.Op == "delete" && a.Status == http.StatusOK:
-		a.Body = machine.Result{Found: r.Op == "delete", Done: true}.Encode()
-	case r.Op == "delete" && a.Status == http.StatusNotFound:
-		a.Status, a.Body = http.StatusOK, machine.Result{Done: true}.Encode()
-	case a.Status == http.StatusNotFound: // an older leader has no proposePath
-		return errorResponse(r, olderLeader())
 	}
 	return a
 }

@@ -108,7 +108,7 @@ func (p *Pool) AwaitAgreement(ctx context.Context) error {
 func (p *Pool) Identify(ctx context.Context, addr string) error {
 	p.mu.Lock()
 	s := p.servers[addr]
-	hasResponded := s != nil && (s.opaque || !s.answered.IsZero())
+	hasResponded := s != nil && !s.answered.IsZero()
 	known := p.id != "" || hasResponded
 	p.mu.Unlock()
 	if !known {
@@ -120,7 +120,7 @@ func (p *Pool) Identify(ctx context.Context, addr string) error {
 }
 
 // Verify returns an *UnsentError unless a newly opened connection leads to the pool's cluster.
-// reported is the value of wire.HeaderCluster in the response, which older servers leave empty.
+// reported is the value of wire.HeaderCluster in the response, or "" if a proxy has dropped it.
 func (p *Pool) Verify(ctx context.Context, addr, reported string) error {
 	if err := p.observe(addr, reported); err != nil {
 		return p.unusable(err)
@@ -146,7 +146,7 @@ func (p *Pool) needsProbe(addr string) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	s := p.servers[addr]
-	if s != nil && (s.enforces || s.opaque) {
+	if s != nil && s.enforces {
 		return false
 	}
 	return p.id != ""

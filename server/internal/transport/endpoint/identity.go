@@ -18,10 +18,11 @@ import (
 // on every request carries the UUID in a header, and a server of another cluster rejects the
 // request.
 //
-// Servers of releases 0.1 and 0.2 ignore that header, so the client checks the UUID in their
-// status response instead. It does so before each plain HTTP request that may write, after each
+// A proxy may drop that header. If a server's responses lack it, the client checks the UUID in the
+// server's status instead. It does so before each plain HTTP request that may write, after each
 // read, and once after opening a websocket or a stream. One check per connection is enough, because
-// a connection cannot outlive the server process.
+// a connection cannot outlive the server process. The client does not use a server that reports its
+// cluster in neither way.
 
 // ClusterError reports that a server belongs to a different cluster than the pool.
 type ClusterError struct {
@@ -94,15 +95,13 @@ var ErrForeign = errors.New("it belongs to another cluster")
 // allows becomes the UUID of the client's cluster. pin returns an error if the caller must ignore
 // the response.
 func (p *Pool) pin(addr, cluster string, took time.Duration) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if cluster == "" && (p.id != "" || p.restricted()) {
+	if cluster == "" {
 		return fmt.Errorf("the status of %s names no cluster, so it is not a server of Raftarium",
 			addr)
 	}
-	if cluster == "" {
-		return nil
-	}
+
+	p.mu.Lock()
+	defer p.mu.Unlock()
 	if p.id == "" && !p.foreign(cluster) {
 		p.id = cluster
 		if !p.restricted() {
@@ -117,22 +116,6 @@ func (p *Pool) pin(addr, cluster string, took time.Duration) error {
 		}
 	}
 	return p.record(addr, cluster)
-}
-
-// setOpaque records that the client cannot determine which cluster the server at addr belongs to,
-// because the server runs an older release and a proxy hides its status endpoint. The client then
-// sends requests to that server without checking its cluster. If Options.Cluster is set, setOpaque
-// returns an error instead.
-func (p *Pool) setOpaque(addr string) error {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	if p.restricted() {
-		return fmt.Errorf("%s does not report its cluster, so it cannot be verified", addr)
-	}
-	if s := p.servers[addr]; s != nil {
-		s.opaque = true
-	}
-	return nil
 }
 
 // observe records the value of wire.HeaderCluster in a response. It returns ErrForeign if the value
@@ -154,7 +137,7 @@ func (p *Pool) observe(addr, cluster string) error {
 func (p *Pool) record(addr, cluster string) error {
 	s := p.servers[addr]
 	if s != nil && (!p.agreed || s.cluster != cluster || !s.failed.IsZero()) {
-		s.cluster, s.opaque, s.failed = cluster, false, time.Time{}
+		s.cluster, s.failed = cluster, time.Time{}
 		p.updateConflict()
 	}
 	if !p.foreign(cluster) {
@@ -173,7 +156,7 @@ func (p *Pool) probeFailed(addr string, err error, took time.Duration) {
 	if s := p.servers[addr]; s != nil {
 		s.failed, s.slow = time.Now(), isSlow(err, took)
 		if !reached {
-			s.cluster, s.enforces, s.opaque = "", false, false
+			s.cluster, s.enforces = "", false
 		} else if time.Since(p.begun) < startupWait {
 			// A proxy may be hiding the status endpoint. Wake AwaitLeader, which would otherwise
 			// keep waiting for this server's status.

@@ -46,7 +46,6 @@ type server struct {
 
 	cluster  string // the UUID that it last reported; empty if unknown
 	enforces bool   // its last response had wire.HeaderCluster, so it also checks that header
-	opaque   bool   // something else answers for /v1/status, and no response names a cluster
 	slow     bool   // its last failed probe timed out
 
 	// These are set only for seed addresses; see unconfirmed.go.

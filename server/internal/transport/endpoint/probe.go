@@ -25,6 +25,8 @@ type View struct {
 	wire.Metadata
 	Address string
 	Err     error
+
+	verifiedByRead bool // a proxy hides the status, but a read has confirmed the cluster
 }
 
 // IsLeader reports whether the view is authoritative: it comes from the leader itself, or from
@@ -70,7 +72,8 @@ func (p *Pool) Probe(ctx context.Context, addr string) View {
 		p.markListedSeeds(addr, &v.Metadata)
 		v.Err = p.pin(addr, v.Cluster, time.Since(begun))
 	case errors.As(v.Err, &rejected) && rejected.fromProxy() && !rejected.WantsTLS:
-		v.Err = cmp.Or(p.pinByRead(ctx, &v), v.Err)
+		err := p.pinByRead(ctx, &v, rejected)
+		v.Err, v.verifiedByRead = cmp.Or(err, v.Err), err == nil
 	}
 	switch {
 	case v.Err == nil:
@@ -111,22 +114,35 @@ func (p *Pool) fetchStatus(ctx context.Context, v *View) error {
 }
 
 // pinByRead determines the cluster of a server whose status endpoint is hidden by a proxy. It sends
-// a stale read, and takes the UUID from the response headers.
-func (p *Pool) pinByRead(ctx context.Context, v *View) error {
+// a stale read, and takes the UUID from the response headers. hidden is the proxy's response to the
+// status request.
+func (p *Pool) pinByRead(ctx context.Context, v *View, hidden *StatusError) error {
 	begun := time.Now()
-	resp, _, err := p.fetch(ctx, v.Address, "/v1/kv?keys-only&limit=1&stale")
+	resp, body, err := p.fetch(ctx, v.Address, "/v1/kv?keys-only&limit=1&stale")
 	if err != nil {
 		return err
 	}
 	v.Cluster = resp.Header.Get(wire.HeaderCluster)
 	if v.Cluster == "" {
-		return p.setOpaque(v.Address)
+		return unidentifiedError(v.Address, hidden, resp, body)
 	}
 	if err = p.pin(v.Address, v.Cluster, time.Since(begun)); err == nil {
 		index, _ := strconv.ParseUint(resp.Header.Get(wire.HeaderIndex), 10, 64) // 0 if missing
 		p.SawCommitted(raft.Index(index))
 	}
 	return err
+}
+
+// unidentifiedError returns the error for an address whose status is hidden, and whose response to
+// the read of pinByRead names no cluster.
+func unidentifiedError(addr string, hidden *StatusError, read *http.Response, body []byte) error {
+	// A cluster with another state machine than the key-value store responds with 409.
+	if read.StatusCode != http.StatusOK && read.StatusCode != http.StatusConflict {
+		return ResponseError(addr, read.StatusCode, read.Header, body)
+	}
+	return &StatusError{Status: hidden.Status, Raw: true, ErrorBody: wire.ErrorBody{
+		Error: fmt.Sprintf("%s does not report its cluster, so it cannot be verified; a proxy "+
+			"must forward /v1/status or the header %s", addr, wire.HeaderCluster)}}
 }
 
 // fetch sends a GET request without wire.HeaderCluster, which a server of any cluster answers.
@@ -145,12 +161,11 @@ func (p *Pool) fetch(ctx context.Context, addr, path string) (*http.Response, []
 }
 
 // Check probes an address before a request is sent there. It returns an *UnsentError if the server
-// is unreachable, rejects the probe or belongs to a different cluster.
+// is unreachable, rejects the probe, or does not confirm that it belongs to the pool's cluster.
 func (p *Pool) Check(ctx context.Context, addr string) error {
-	err := p.Probe(ctx, addr).Err
-	if rejected, ok := errors.AsType[*StatusError](err); err == nil ||
-		(ok && rejected.fromProxy()) {
-		return nil // if a proxy hides the status, pinByRead has done the check instead
+	v := p.Probe(ctx, addr)
+	if v.Err == nil || v.verifiedByRead {
+		return nil
 	}
-	return p.unusable(err)
+	return p.unusable(v.Err)
 }

@@ -55,10 +55,10 @@ func (p *Pool) Send(ctx context.Context, addr string, r *Request) (*http.Respons
 		return p.roundTrip(ctx, addr, r, false)
 	}
 
-	// An old server ignores wire.HeaderCluster, so it would execute a write that is meant for
-	// another cluster. If the server needs a probe (see needsProbe), the probe must therefore come
-	// before a write is sent. A read has no side effects, so the probe can wait until the response
-	// has arrived.
+	// Behind a proxy that drops wire.HeaderCluster, a server would execute a write that is meant
+	// for another cluster. If the server needs a probe (see needsProbe), the probe must therefore
+	// come before a write is sent. A read has no side effects, so the probe can wait until the
+	// response has arrived.
 	reads := r.Method == http.MethodGet
 	if !reads && p.needsProbe(addr) {
 		if err := p.Check(ctx, addr); err != nil {
@@ -169,9 +169,6 @@ var plainToTLS = regexp.MustCompile(`HTTPS server|HTTPS port|SSL-enabled server 
 func ResponseError(addr string, status int, header http.Header, body []byte) *StatusError {
 	e := &StatusError{Status: status}
 	if json.Unmarshal(body, &e.ErrorBody) == nil && e.Error() != "" {
-		if e.Why == "" {
-			e.Why = errcode.OfOlderServer(status, e.Error())
-		}
 		if HasPrefix(addr) && e.Why == errcode.UnknownPath {
 			e.ErrorBody.Error += "; check the path in the address " + addr
 		}

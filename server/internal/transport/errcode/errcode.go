@@ -2,21 +2,15 @@
 // on the wording of messages. The values are part of the protocol, and must not change.
 package errcode
 
-import (
-	"net/http"
-	"regexp"
-)
-
 // Values of the field why of an error response, in addition to those in package wire.
 const (
-	UnknownPath      = "unknownPath"      // the server has no such route
-	UnknownGroup     = "unknownGroup"     // the cluster has no such Raft group
-	UnknownOperation = "unknownOperation" // the server is too old for an encoded command
-	NoTTL            = "noTTL"            // the key to renew has no TTL
-	FutureIndex      = "futureIndex"      // a watch starts beyond the end of the log
-	HandlerFailed    = "handlerFailed"    // a handler failed, and may have had an effect
-	HostNotAllowed   = "hostNotAllowed"   // the server does not know the name in the Host header
-	GroupsPending    = "groupsPending"    // a membership change is not complete in every group
+	UnknownPath    = "unknownPath"    // the server has no such route
+	UnknownGroup   = "unknownGroup"   // the cluster has no such Raft group
+	NoTTL          = "noTTL"          // the key to renew has no TTL
+	FutureIndex    = "futureIndex"    // a watch starts beyond the end of the log
+	HandlerFailed  = "handlerFailed"  // a handler failed, and may have had an effect
+	HostNotAllowed = "hostNotAllowed" // the server does not know the name in the Host header
+	GroupsPending  = "groupsPending"  // a membership change is not complete in every group
 )
 
 // Values of wire.MemberStatus.Unreachable which show that the member is not running. They are also
@@ -25,28 +19,3 @@ const (
 	PeerRefused = "connection refused: no server listens there"
 	PeerClosed  = "the other end closed the connection"
 )
-
-// released lists the responses that earlier releases send without a code. The patterns describe
-// those programs, so they stay as they are if a current message is reworded.
-var released = []struct {
-	status int
-	text   *regexp.Regexp
-	code   string
-}{
-	{http.StatusNotFound, regexp.MustCompile(`^no such path`), UnknownPath},
-	{http.StatusNotFound, regexp.MustCompile(`^there is no group `), UnknownGroup},
-	{http.StatusBadRequest,
-		regexp.MustCompile(`^the command is malformed: operation \d+ is unknown$`),
-		UnknownOperation},
-	{http.StatusForbidden, regexp.MustCompile(`^the host .* is not allowed here`), HostNotAllowed},
-}
-
-// OfOlderServer returns the code for an error response that has none, or "".
-func OfOlderServer(status int, text string) string {
-	for _, r := range released {
-		if r.status == status && r.text.MatchString(text) {
-			return r.code
-		}
-	}
-	return ""
-}

@@ -59,7 +59,7 @@ type call struct {
 var ErrUnsent = errors.New("the request was not sent")
 
 // ErrUnsupported is wrapped by the error from Dial if the server responds but rejects the websocket
-// upgrade. Either the server is too old, or a proxy does not support websockets.
+// upgrade, for example because a proxy does not support websockets.
 var ErrUnsupported = errors.New("the server has no pipe")
 
 // maxWeight limits the total weight of a connection's pending requests. The weight of a request is
@@ -94,14 +94,9 @@ func Dial(ctx context.Context, client *http.Client, url string, header http.Head
 	return c, nil
 }
 
-// Cluster returns the cluster ID that the server reported in the handshake. It is empty for
-// servers of releases 0.1 and 0.2.
+// Cluster returns the cluster ID that the server reported in the handshake. It is empty if a proxy
+// has dropped the header.
 func (c *Conn) Cluster() string { return c.cluster }
-
-// AcceptsGuards reports whether the server accepts writes with a machine.Guard prefix, which makes
-// late retries safe. Exactly the servers that report a cluster ID in the handshake do, because both
-// features were added in the same release.
-func (c *Conn) AcceptsGuards() bool { return c.cluster != "" }
 
 // Close closes the connection, and fails all pending requests with err.
 func (c *Conn) Close(err error) {

@@ -3,15 +3,11 @@ package relay
 import (
 	"bytes"
 	"fmt"
-	"io"
 	"math"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"testing"
 
 	"github.com/coder/websocket"
@@ -234,14 +230,8 @@ func TestWithoutFaultsAViewerCanOnlyWriteReadAndTransfer(t *testing.T) {
 
 func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {
 	t.Parallel()
-	// Release 0.7 is a current server behind a proxy that hides the new field of its status.
-	var old atomic.Pointer[httputil.ReverseProxy]
-	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if proxy := old.Load(); proxy != nil {
-			proxy.ServeHTTP(w, r)
-		} else {
-			w.WriteHeader(http.StatusBadGateway)
-		}
+	front := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusBadGateway)
 	}))
 	t.Cleanup(front.Close)
 	servers := startServers(t, 3, hub.Mount, withFaults, func(cfg *server.Config) {
@@ -250,20 +240,6 @@ func TestNoLinkIsCutUnlessAllServersLetCutsExpire(t *testing.T) {
 	_, b := control(t, servers[:2], "/v1/watch")
 	cut := trace.Command{Kind: trace.CommandCut, From: 1, To: 2}
 	b.wantRefusal(cut, "S3 has not confirmed")
-
-	proxy := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: servers[2].Addr().String()})
-	proxy.ErrorHandler = func(http.ResponseWriter, *http.Request, error) {}
-	proxy.ModifyResponse = func(r *http.Response) error {
-		if r.Request.URL.Path != "/v1/status" {
-			return nil
-		}
-		body, err := io.ReadAll(r.Body)
-		r.Body = io.NopCloser(bytes.NewReader(bytes.ReplaceAll(body, []byte("allowFaults"), []byte("unknownName"))))
-		return err
-	}
-	old.Store(proxy)
-	b.until("the header names the old server", func() bool { return strings.Contains(b.Header().Why, "S3 runs a version without") })
-	b.wantRefusal(cut, "S3 runs a version without")
 	if cutsAt(servers) != 0 {
 		t.Error("a link was cut")
 	}

@@ -39,8 +39,8 @@ type controller struct {
 
 	// mu is held during a poll or a command, so that a renewal cannot overtake a heal.
 	mu sync.Mutex
-	// allowsFaults holds wire.Metadata.AllowFaults of each server that has ever responded.
-	allowsFaults map[raft.NodeID]*bool
+	// allowsFaults records, for each server that has ever responded, whether it accepts cuts.
+	allowsFaults map[raft.NodeID]bool
 	own          []wire.LinkChange // the expiring cuts that this controller has made and renews
 	healed       []wire.LinkChange // the latest known heal of each direction
 	sequence     uint64            // of the last lease that was sent
@@ -60,7 +60,7 @@ func (c *Cluster) controller(ctx context.Context, group string, pool *endpoint.P
 	g := c.controllers[group]
 	if g == nil {
 		g = &controller{cluster: c, group: group, pool: pool, owner: rand.Text(),
-			allowsFaults: map[raft.NodeID]*bool{}}
+			allowsFaults: map[raft.NodeID]bool{}}
 		c.controllers[group] = g
 		c.running.Go(func() {
 			for timeutil.Sleep(c.ctx, pollInterval) && !g.removeIfIdle() {
@@ -102,7 +102,7 @@ func (g *controller) poll(ctx context.Context) {
 func (g *controller) survey(ctx context.Context) *servers {
 	s := askServers(ctx, g.pool)
 	for id, view := range s.responding {
-		g.allowsFaults[id] = view.AllowFaults
+		g.allowsFaults[id] = view.CutState != nil
 	}
 	g.dropEndedCuts(s)
 	if len(s.responding) > 0 && (g.users.Load() > 0 || len(g.own) > 0) {

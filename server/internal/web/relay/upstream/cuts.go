@@ -28,7 +28,7 @@ import (
 func (g *controller) checkFaultsAllowed(s *servers) error {
 	var refusing []raft.NodeID
 	for _, id := range s.members {
-		if allows := g.allowsFaults[id]; allows != nil && !*allows {
+		if allows, responded := g.allowsFaults[id]; responded && !allows {
 			refusing = append(refusing, id)
 		}
 	}
@@ -39,20 +39,16 @@ func (g *controller) checkFaultsAllowed(s *servers) error {
 	return nil
 }
 
-// checkCutsExpire returns an error unless every member supports and allows expiring cuts. For a
-// member that does not respond, its last response counts.
+// checkCutsExpire returns an error unless every member allows expiring cuts. For a member that does
+// not respond, its last response counts.
 func (g *controller) checkCutsExpire(s *servers) error {
 	if err := g.checkFaultsAllowed(s); err != nil {
 		return err
 	}
 	for _, id := range s.members {
-		switch allows, responded := g.allowsFaults[id]; {
-		case !responded:
+		if _, responded := g.allowsFaults[id]; !responded {
 			return fmt.Errorf("cannot cut links: %v has not confirmed that it supports expiring "+
 				"cuts; start it with --allow-faults, and check that this machine can reach it", id)
-		case allows == nil:
-			return fmt.Errorf("%v runs a version without expiring cuts; upgrade it, and start it "+
-				"with --allow-faults", id)
 		}
 	}
 	return nil
@@ -88,13 +84,11 @@ func (g *controller) changeLinks(ctx context.Context, s *servers, cmd *trace.Com
 	})
 
 	held, added := g.heldCuts(s), cutlease.Stamp(cut, time.Now(), known...)
-	err = g.postCuts(ctx, s, cutlease.Merge(held, added), heal,
-		wire.ExpiringCutRequest{Cut: cut, Heal: heal})
-	if err != nil {
+	if err := g.postCuts(ctx, s, cutlease.Merge(held, added), heal); err != nil {
 		// Undo a partial cut. If that fails too, the cut expires, because it is not renewed.
 		ctx, cancel := context.WithTimeout(g.cluster.ctx, remote.StatusRound.Timeout)
 		defer cancel()
-		_ = g.postCuts(ctx, s, held, nil, wire.ExpiringCutRequest{Heal: without(cut, active)})
+		_ = g.postCuts(ctx, s, held, nil)
 		return err
 	}
 
@@ -131,8 +125,8 @@ func (g *controller) dropEndedCuts(s *servers) {
 	}
 	before, held := len(g.own), g.heldCuts(s)
 	g.own = slices.DeleteFunc(cutlease.Unhealed(g.own, g.healed), func(c wire.LinkChange) bool {
-		responding, _ := s.countEnds(c.Direction)
-		return responding == 2 && !slices.Contains(held, c)
+		bothRespond := s.responding[c.From] != nil && s.responding[c.To] != nil
+		return bothRespond && !slices.Contains(held, c)
 	})
 	if len(g.own) < before {
 		g.printCuts()
@@ -143,10 +137,6 @@ func (g *controller) dropEndedCuts(s *servers) {
 // restored, because they may have been healed before the servers restarted.
 func (g *controller) heldCuts(s *servers) []wire.LinkChange {
 	return slices.DeleteFunc(slices.Clone(g.own), func(c wire.LinkChange) bool {
-		if s.lacksLeases(c.From) || s.lacksLeases(c.To) {
-			_, cutting := s.countEnds(c.Direction)
-			return cutting == 0
-		}
 		return !slices.ContainsFunc(s.cutStates(), func(state *wire.CutState) bool {
 			return slices.Contains(directionsOf(state.Owners[g.owner]), c.Direction)
 		})
@@ -157,32 +147,10 @@ func (g *controller) heldCuts(s *servers) []wire.LinkChange {
 // the heals to a server that has missed them. The caller must hold g.mu.
 func (g *controller) renewCuts(ctx context.Context, s *servers) {
 	held := g.heldCuts(s)
-	legacy := wire.ExpiringCutRequest{Renew: directionsOf(held)}
-	for _, d := range legacy.Renew {
-		if responding, cutting := s.countEnds(d); responding == 2 && cutting == 1 {
-			legacy.Cut = append(legacy.Cut, d)
-		}
-	}
 	missesHeals := func(state *wire.CutState) bool { return !slices.Equal(state.Healed, g.healed) }
 	if len(held) > 0 || slices.ContainsFunc(s.cutStates(), missesHeals) {
-		_ = g.postCuts(ctx, s, held, nil, legacy) // the next poll tries again
+		_ = g.postCuts(ctx, s, held, nil) // the next poll tries again
 	}
-}
-
-// countEnds returns how many of a link's two servers have responded, and how many of those have it
-// among their expiring cuts.
-func (s *servers) countEnds(d wire.Direction) (responding, cutting int) {
-	for _, id := range []raft.NodeID{d.From, d.To} {
-		if v := s.responding[id]; v != nil {
-			responding++
-			if slices.ContainsFunc(v.Cuts, func(c wire.CutLink) bool {
-				return c.Direction == d && c.ExpiresInMillis > 0
-			}) {
-				cutting++
-			}
-		}
-	}
-	return responding, cutting
 }
 
 // close releases the controller's cuts. Those on unreachable servers are left to expire.
@@ -191,32 +159,27 @@ func (g *controller) close() {
 	if len(g.own) > 0 {
 		ctx, cancel := context.WithTimeout(context.Background(), commandTimeout)
 		defer cancel()
-		_ = g.postCuts(ctx, askServers(ctx, g.pool), nil, nil,
-			wire.ExpiringCutRequest{Heal: directionsOf(g.own)})
+		_ = g.postCuts(ctx, askServers(ctx, g.pool), nil, nil)
 	}
 }
 
 // postCuts replaces the controller's lease with cuts on all responding servers that allow faults,
-// and removes the ownerless cuts that heal lists. A server of release 0.8 would reject a lease, and
-// gets the legacy request instead. postCuts returns the first error.
+// and removes the ownerless cuts that heal lists. It returns the first error.
 func (g *controller) postCuts(ctx context.Context, s *servers, cuts []wire.LinkChange,
-	heal []wire.Direction, legacy wire.ExpiringCutRequest) error {
+	heal []wire.Direction) error {
 	g.sequence++
 	ids := s.respondingIDs()
 	errs := make([]error, len(ids))
 	var posts sync.WaitGroup
 	for i, id := range ids {
-		request := legacy
-		if state := s.responding[id].CutState; state != nil {
-			request = wire.ExpiringCutRequest{Heal: heal, Lease: &wire.CutLease{Owner: g.owner,
-				Sequence: g.sequence, Boot: state.Boot, Cuts: cuts, Healed: g.healed}}
+		state := s.responding[id].CutState
+		if state == nil {
+			continue
 		}
+		request := wire.ExpiringCutRequest{Heal: heal, Lease: &wire.CutLease{Owner: g.owner,
+			Sequence: g.sequence, Boot: state.Boot, Cuts: cuts, Healed: g.healed}}
 		body, _ := json.Marshal(request) // cannot fail for this type
-		if allows := s.responding[id].AllowFaults; allows != nil && *allows {
-			posts.Go(func() {
-				errs[i] = s.sender().Post(ctx, id, "/v1/admin/expiring-cut", body)
-			})
-		}
+		posts.Go(func() { errs[i] = s.sender().Post(ctx, id, "/v1/admin/expiring-cut", body) })
 	}
 	posts.Wait()
 	return cmp.Or(errs...)
@@ -229,12 +192,9 @@ func directionsOf(changes []wire.LinkChange) (directions []wire.Direction) {
 	return directions
 }
 
-// without returns the elements of a that are not in b.
-func without(a, b []wire.Direction) []wire.Direction {
+// intersect returns the elements of a that are also in b.
+func intersect(a, b []wire.Direction) []wire.Direction {
 	return slices.DeleteFunc(slices.Clone(a), func(d wire.Direction) bool {
-		return slices.Contains(b, d)
+		return !slices.Contains(b, d)
 	})
 }
-
-// intersect returns the elements of a that are also in b.
-func intersect(a, b []wire.Direction) []wire.Direction { return without(a, without(a, b)) }

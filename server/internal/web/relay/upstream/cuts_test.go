@@ -25,7 +25,6 @@ type leaseServers struct {
 	tables   [4]cutlease.Table // by ID
 	received [4][]*wire.ExpiringCutRequest
 	paused   raft.NodeID
-	old      raft.NodeID // reports no CutState, like release 0.8
 }
 
 func (s *leaseServers) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -45,9 +44,7 @@ func (s *leaseServers) RoundTrip(r *http.Request) (*http.Response, error) {
 	}
 	m := wire.Metadata{ID: id, Cluster: "11111111-1111-1111-1111-111111111111", AllowFaults: new(true),
 		Nodes: []wire.NodeStatus{{ID: id}}, Members: []wire.MemberStatus{{ID: 1}, {ID: 2}, {ID: 3}}}
-	if id != s.old {
-		m.CutState = s.tables[id].State(time.Now())
-	}
+	m.CutState = s.tables[id].State(time.Now())
 	w := httptest.NewRecorder()
 	w.Header().Set(wire.HeaderCluster, m.Cluster)
 	err := json.NewEncoder(w).Encode(m)
@@ -58,7 +55,7 @@ func (s *leaseServers) attach() *controller {
 	pool := endpoint.New([]string{"127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3"}, endpoint.Options{})
 	pool.HTTP.Transport = s
 	return &controller{cluster: &Cluster{}, pool: pool, owner: fmt.Sprint(rand.Uint64()),
-		allowsFaults: map[raft.NodeID]*bool{1: new(true), 2: new(true), 3: new(true)}}
+		allowsFaults: map[raft.NodeID]bool{1: true, 2: true, 3: true}}
 }
 
 var cutCommand = trace.Command{Kind: trace.CommandCut, From: 2, To: 3}
@@ -144,19 +141,6 @@ func searchCuts(t *testing.T, random *rand.Rand) {
 		if want := len(owners) > 0; isCut(2) != want || isCut(3) != want {
 			t.Fatalf("with %d owners, S2 cuts: %v, S3 cuts: %v", len(owners), isCut(2), isCut(3))
 		}
-	}
-}
-
-func TestAnOldServerGetsNoLease(t *testing.T) {
-	s := &leaseServers{old: 3}
-	g := s.attach()
-	if err := g.act(t.Context(), nil, cutCommand); err != nil {
-		t.Fatal(err)
-	}
-	g.close()
-	const want = `[{"cut":[{"from":2,"to":3}]},{"heal":[{"from":2,"to":3}]}]`
-	if got, _ := json.Marshal(s.received[3]); string(got) != want {
-		t.Errorf("got %s", got)
 	}
 }
 

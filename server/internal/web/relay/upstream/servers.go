@@ -9,7 +9,6 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
 	"github.com/raftarium/raftarium/server/internal/control"
 	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
@@ -77,7 +76,7 @@ func (s *servers) leaderOrAny() raft.NodeID {
 // cuts returns the directions of either the expiring or the permanent cuts.
 func (s *servers) cuts(expiring bool) (directions []wire.Direction) {
 	for _, v := range s.responding {
-		for _, c := range survey.CutsOf(&v.Metadata) {
+		for _, c := range v.Cuts {
 			if expiring == (c.ExpiresInMillis > 0) && !slices.Contains(directions, c.Direction) {
 				directions = append(directions, c.Direction)
 			}
@@ -86,7 +85,7 @@ func (s *servers) cuts(expiring bool) (directions []wire.Direction) {
 	return directions
 }
 
-// cutStates returns the states of the responding servers that accept leases.
+// cutStates returns the states of the responding servers that allow faults.
 func (s *servers) cutStates() (states []*wire.CutState) {
 	for _, v := range s.responding {
 		if v.CutState != nil {
@@ -94,11 +93,6 @@ func (s *servers) cutStates() (states []*wire.CutState) {
 		}
 	}
 	return states
-}
-
-// lacksLeases reports whether a server has responded, and does not accept leases.
-func (s *servers) lacksLeases(id raft.NodeID) bool {
-	return s.responding[id] != nil && s.responding[id].CutState == nil
 }
 
 // sender returns a Sender for the responding servers.
