@@ -47,12 +47,8 @@ type cluster struct {
 	pending   *pendingChange // the last membership change, until it has succeeded
 	saved     map[savedEntry]bool
 
-	deliberate bool // a remedy was needed where earlier releases take a risk instead
-	ranEarlier bool // a server has run any earlier release
-	wipedEarly bool // the first leader was wiped before a second entry was committed
-	ran06      bool // a server has run release 0.6
-	lostHalf   bool // half of the voters of an uncommitted configuration have lost data
-	guessed    bool // release 0.7 has recorded initial voters that are not the founders
+	upgraded bool // the servers have started on the directories of an earlier release
+	lostHalf bool // half of the voters of an uncommitted configuration have lost data
 }
 
 type task struct {
@@ -67,7 +63,7 @@ func newCluster(s *Sequence, log io.Writer) *cluster {
 	c := &cluster{Sequence: s, log: log, now: raft.Second, writesLeft: -1,
 		saved: map[savedEntry]bool{}}
 	for id := raft.NodeID(1); id <= maxServers; id++ {
-		c.servers = append(c.servers, &server{cluster: c, id: id, installed: s.Start.Release})
+		c.servers = append(c.servers, &server{cluster: c, id: id})
 		if int(id) <= s.Start.Founders {
 			c.founders = append(c.founders, id)
 		}
@@ -146,7 +142,7 @@ func (c *cluster) advance(end raft.Time) {
 // delay.
 func (c *cluster) dial() {
 	for r := range c.replicas {
-		for _, id := range append(slices.Clip(r.members), r.holders()...) {
+		for _, id := range append(slices.Clip(r.members), r.gate.view.Holders...) {
 			from, to := r.server, c.server(id)
 			if from == to || c.links[from.id][id] != nil || !to.running() ||
 				from.isolated != to.isolated {

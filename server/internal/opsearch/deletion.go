@@ -28,10 +28,6 @@ func (s *server) deleteLog() {
 	s.replicas[0].later(deletionPollInterval, s.noticeDeletion)
 }
 
-func (c *cluster) hasDeletedLog() bool {
-	return slices.ContainsFunc(c.servers, func(s *server) bool { return s.logDeleted })
-}
-
 // noticeDeletion informs all groups of the server, if its log was deleted.
 func (s *server) noticeDeletion() {
 	for _, r := range s.replicas {
@@ -86,7 +82,6 @@ func (c *cluster) recoverFromDeletion() {
 	if !slices.ContainsFunc(c.servers, isAffected) {
 		return
 	}
-	c.deliberate = true // earlier releases acknowledge writes that they cannot keep
 	c.runUntil(recoveryTime, c.recovered)
 	c.runUntil(moveTime, func() bool { return false }) // an affected leader may still hand over
 	leader := c.leader(0)

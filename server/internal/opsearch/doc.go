@@ -2,10 +2,10 @@
 // It is used only by its tests.
 //
 // A simulated server runs the real core, host, founders.Gate and groupsync (members.go). Its disk
-// and its connections are modelled (replica.go, cluster.go), and so are the rules of releases 0.6
-// to 0.8 (release*.go). A run applies a Sequence of moves (moves.go), starts and connects
-// all members (finish.go), and follows the advice in the servers' messages (remedy.go). These
-// properties must hold:
+// and its connections are modelled (replica.go, cluster.go). Some runs begin with the directories
+// of earlier releases (old_directories.go). A run applies a Sequence of moves (moves.go), starts
+// and connects all members (finish.go), and follows the advice in the servers' messages
+// (remedy.go). These properties must hold:
 //
 //   - Safe: no server leads without the committed entries, and all members end with the same log
 //     and the same configuration.
@@ -15,23 +15,19 @@
 //   - No stale decision: the second group follows only committed configurations of the first group,
 //     and never an older one than it has followed before.
 //   - Success is true: a membership change succeeds only when every group has committed it.
-//   - No false refusal: servers with one history refuse each other only if release 0.7 has guessed
-//     their initial voters.
+//   - No false refusal: servers with one history never refuse each other.
 //   - No dead end: every group commits, if necessary after a remedy that a message or the manual
 //     names. After log files were deleted, a backup is possible.
-//   - No regression: a remedy is needed only if the earlier releases needed one too, or would
-//     take a risk instead.
 //   - Honest: 'raftarium status' reports a second cluster, which does not disturb a healthy one.
-//   - Reversible: every release starts on the directory with unchanged flags.
+//   - Restartable: a server starts on its directory with unchanged flags.
 //
 // A run that leaves the failure model ends with the name of the model's entry (history.go).
 //
 // # Running the search
 //
-// A move starts, stops, isolates, wipes, adds, removes, upgrades or downgrades a server, deletes
-// its files while it runs, or unmounts all volumes. After a change to founders, groupsync or
-// elections, run all sequences of three moves from each initial state, and random sequences of up
-// to 20 moves:
+// A move starts, stops, isolates, wipes, adds or removes a server, deletes its files while it runs,
+// or unmounts all volumes. After a change to founders, groupsync or elections, run all sequences of
+// three moves from each initial state, and random sequences of up to 20 moves:
 //
 //	go test ./server/internal/opsearch -v -timeout 1h -run Short -depth 3
 //	go test ./server/internal/opsearch -v -timeout 1h -run Random -duration 20m
@@ -40,5 +36,5 @@
 // of the failure model excludes.
 //
 // The search does not cover the memory store, copied directories, quiescent groups, or servers with
-// different kinds of state machine.
+// different releases or kinds of state machine.
 package opsearch

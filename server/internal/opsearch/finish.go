@@ -43,16 +43,11 @@ func (c *cluster) finish() {
 	c.runUntil(moveTime, c.idle)
 	c.recoverFromDeletion()
 
-	stuck := c.mustElectUnaided() &&
-		!c.runUntil(recoveryTime, func() bool { return c.leader(0) != nil })
-
+	// Without a catalog, a server starts the second group only after a restart.
 	for _, s := range c.servers {
-		lacksFlag := c.added != nil && !c.Start.Catalog && s.replicas[1] == nil
-		if s.release() < c.Tested || lacksFlag {
-			s.install(Current)
-			if s.running() {
-				c.runUntil(moveTime, c.idle)
-			}
+		if c.added != nil && !c.Start.Catalog && s.running() && s.replicas[1] == nil {
+			s.restart()
+			c.runUntil(moveTime, c.idle)
 		}
 	}
 
@@ -67,30 +62,8 @@ func (c *cluster) finish() {
 		c.result.Remedies++
 	}
 
-	if stuck && c.result.Remedies == 0 && !c.lostHalf {
-		c.fail("no dead end", "there was no leader until all servers were upgraded")
-	}
 	c.checkAgreement()
 	c.checkChangeSucceeds()
-}
-
-// mustElectUnaided reports whether the cluster must get a leader before it is upgraded. Release 0.7
-// has dead ends of its own, and a doubtful server of 0.6 can wait for a log that was lost since.
-// A learner does not campaign unless a voter asks it.
-func (c *cluster) mustElectUnaided() bool {
-	h := &c.histories[0]
-	return h.last() > 0 && !slices.ContainsFunc(c.servers, func(s *server) bool {
-		if s.release() == Release07 {
-			return true
-		}
-		if !c.hasLostHalf(0, h.config) {
-			return false
-		}
-
-		isDoubtful06 := s.release() == Release06 && s.dirs[0].image.Forgot
-		isOldWithLearners := s.release() < Current && len(h.config.Learners) > 0
-		return isDoubtful06 || isOldWithLearners
-	})
 }
 
 func (c *cluster) startMembers() {
@@ -121,17 +94,11 @@ func (c *cluster) groupCount() int {
 	return groups
 }
 
-// recovered reports whether all groups have the same members, which have all caught up. In earlier
-// releases, a group keeps its old members while its leader has missed its own removal.
+// recovered reports whether all groups have the same members, which have all caught up.
 func (c *cluster) recovered() bool {
 	for group := range c.groupCount() {
 		leader := c.leader(group)
-		if leader == nil {
-			return false
-		}
-
-		hasOtherMembers := leader.status.Config != c.leader(0).status.Config
-		if hasOtherMembers && (c.Tested == Current || c.leader(0).config.Member(leader.server.id)) {
+		if leader == nil || leader.status.Config != c.leader(0).status.Config {
 			return false
 		}
 

@@ -6,22 +6,18 @@ package opsearch
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/mismatch"
 )
 
-// The entries of "Failures that are not tolerated" in docs/failure-model.md and
-// docs/older-releases.md.
+// The entries of "Failures that are not tolerated" in docs/failure-model.md.
 const (
-	allCopiesLost  = "Every server that stored a write loses it"
-	noContact      = "lose their data, and no current member contacts"
-	halfLost       = "Half of the voters in an uncommitted or obsolete configuration lose data"
-	secondCluster  = "Empty servers with a wrong list of initial voters start a second cluster"
-	wrongList      = "A member lists the wrong initial voters in a cluster that has run release 0.6"
-	earlierRelease = "A server that lacks data runs release 0.7 or earlier"
-	olderGroups    = "A member of a cluster with several groups runs release 0.8 or earlier"
+	allCopiesLost = "Every server that stored a write loses it"
+	noContact     = "lose their data, and no current member contacts"
+	halfLost      = "Half of the voters in an uncommitted or obsolete configuration lose data"
+	secondCluster = "Empty servers with a wrong list of initial voters start a second cluster"
+	wrongList     = "A member's directory records the wrong initial voters"
 )
 
 // history is what one group of the original cluster has committed.
@@ -32,9 +28,6 @@ type history struct {
 	leader   raft.NodeID        // committed the last entry
 	configs  []raft.Packed      // the committed configurations, oldest first
 	followed int                // the latest of those that the second group has followed
-
-	firstLeader raft.NodeID // the latest server that was elected before the first commit
-	oldLearner  bool        // the latest leader was a learner of release 0.7 or earlier
 }
 
 func (h *history) last() raft.Index { return raft.Index(len(h.marks)) }
@@ -73,17 +66,14 @@ func (r *replica) agreesUpTo(index raft.Index) bool {
 func (r *replica) checkElection() {
 	r.logf("%v leads group %d in term %d with %v", r.server.id, r.group, r.status.Term, r.config)
 	h := &r.histories[r.group]
-	h.oldLearner = r.server.predatesHolders() && slices.Contains(r.config.Learners, r.server.id)
 	switch {
 	case r.status.Last.Index <= h.last() || !r.agreesUpTo(h.last()):
 		r.forked()
 	case h.last() > 0 || r.server.stray:
-	case r.server.release() == Release06 && strings.Contains(r.dir.founders, "holders:"):
-		r.exclude(earlierRelease)
 	case r.group == 0 && h.founders != nil && !slices.Equal(h.founders, r.config.Voters):
 		r.exclude(secondCluster) // the first leader has not committed yet
 	default:
-		h.founders, h.firstLeader = r.config.Voters, r.server.id
+		h.founders = r.config.Voters
 	}
 }
 
@@ -101,9 +91,6 @@ func (r *replica) checkCommit() {
 		h.founders = r.config.Voters
 		if r.group == 0 {
 			r.founders = h.founders
-		} else if r.server.release() == Release06 && !slices.Equal(h.founders, r.founders) &&
-			!r.Start.Catalog && !slices.Equal(h.founders, r.histories[0].config.Voters) {
-			r.exclude(wrongList)
 		}
 	}
 
@@ -130,16 +117,16 @@ func (r *replica) contradictsHistory(h *history, commit raft.Index) bool {
 }
 
 // hasWrongList reports whether the replica has data, but still takes its voters from a
-// wrong list in its settings, which release 0.6 does not correct.
+// wrong list in its settings. That happens if the cluster's initial voters are unknown.
 func (r *replica) hasWrongList() bool {
 	h, st := &r.histories[r.group], &r.status
 	hasOriginalData := !r.server.stray && st.Last.Index > 0
-	if !r.ran06 || !hasOriginalData || h.founders == nil {
+	if !r.upgraded || !hasOriginalData || h.founders == nil {
 		return false
 	}
 
 	isBehind := st.Last.Index < h.last()
-	if isBehind && r.holders() == nil {
+	if isBehind && r.gate.view.Holders == nil {
 		return false
 	}
 
@@ -174,7 +161,7 @@ func (r *replica) forkCause() string {
 		return r.cluster.server(id).dirs[r.group].lastIndex() > 0
 	}
 
-	contacted, knewBetter, older := false, false, false
+	contacted, knewBetter := false, false
 	for _, id := range r.members {
 		d := &r.cluster.server(id).dirs[r.group]
 		if d.image.Term == r.status.Term && d.image.Vote == r.server.id {
@@ -185,21 +172,15 @@ func (r *replica) forkCause() string {
 			}
 			knewBetter = knewBetter || (d.shown.Index >= r.status.Last.Index &&
 				r.cluster.server(d.shownBy).dirs[r.group].holds(d.shown))
-			older = older || d.ranOlder || (d.metOlder && !slices.ContainsFunc(d.contacts,
-				func(id raft.NodeID) bool { return !r.cluster.server(id).dirs[r.group].wiped }))
 		}
 	}
 
 	switch refounded := r.group > 0 && r.status.Last.Index == 1 && !r.server.stray &&
 		r.server.replicas[0].status.Commit > 0 && slices.ContainsFunc(h.founders, r.wasMember); {
-	case refounded && r.server.release() < r.Tested:
-		return olderGroups
-	case refounded && !slices.Equal(r.config.Voters, h.founders) && r.Tested >= Release08:
+	case refounded && !slices.Equal(r.config.Voters, h.founders):
 		return ""
 	case r.lostHalf && r.status.Last.Index > 1:
 		return halfLost
-	case older && (contacted || r.status.Last.Index > 1):
-		return earlierRelease
 	case r.status.Last.Index > 1 && !r.status.Doubtful && !knewBetter &&
 		r.hasLostHalf(r.group, r.config): // the leader has missed a later configuration
 		return halfLost
@@ -252,7 +233,6 @@ func (r *replica) noteContact(id raft.NodeID) {
 		if peer := r.cluster.server(id).replicas[r.group]; peer != nil {
 			d.listed = union(d.listed, peer.members, []raft.NodeID{id})
 		}
-		d.metOlder = d.metOlder || r.cluster.server(id).predatesHolders()
 		r.later(persistTime, func() { d.contacts = append(d.contacts, id) })
 	}
 }
@@ -278,9 +258,9 @@ func (r *replica) checkSender(m *raft.Message) {
 	switch empty := r.status.Last.Index == 0; {
 	case empty && r.server.dirs[0].lastIndex() == 0 && !r.isMember(r.server.id):
 		r.server.stray = true
-	case empty || r.server.release() < Release08:
+	case empty:
 		r.exclude(secondCluster)
-	case theirs != nil && mismatch.VotersDiffer(ours, theirs):
+	case mismatch.VotersDiffer(ours, theirs):
 		r.fail("no false refusal", "%v accepts %v of another cluster", r.server.id, m.From)
 	case sender.stray && leader != nil && r.follows(leader) && !r.config.Member(m.From):
 		r.fail("honest", "%v has a leader, but accepts the non-member %v", r.server.id, m.From)

@@ -25,9 +25,6 @@ func (s *server) poll(name string, ids []raft.NodeID) (reports []groupsync.Repor
 			report.Lacks = true
 		default:
 			report.Status = r.metadata()
-			if peer.release() < Release08 {
-				report.Status.Nodes[0].ConfigIndex = nil
-			}
 		}
 		reports = append(reports, report)
 	}
@@ -75,8 +72,7 @@ func (r *replica) follow(change *raft.Change) {
 	case deposed || r.server.stray:
 	case ahead >= 0:
 		h.followed += ahead
-	case r.server.release() == Current,
-		r.Tested == Release08 && r.server.replicas[0].status.Last.Index < h.last():
+	default:
 		r.fail("no stale decision", "%v gives the second group the voters %v", r.server.id,
 			change.Vote)
 	}
@@ -105,7 +101,7 @@ func (c *cluster) continueChange() {
 	}
 
 	s := leader.server
-	checksGroup := s.release() == Current && s.knowsGroup() &&
+	checksGroup := s.knowsGroup() &&
 		!groupsync.IsUnused(s.poll, groupName, leader.gate.record(), leader.config.Voters,
 			s.peers())
 
@@ -126,13 +122,13 @@ func (c *cluster) continueChange() {
 
 	c.pending = nil
 	// An inventory may lack a group that an earlier release has left on removed servers.
-	if h := &c.histories[1]; h.last() > 0 && (checksGroup || !c.ranEarlier) &&
+	if h := &c.histories[1]; h.last() > 0 && (checksGroup || !c.upgraded) &&
 		h.config.Pack() != c.histories[0].config.Pack() {
 		c.fail("success is true", "%v reports success, but the second group has %v", s.id, h.config)
 	}
 }
 
-// knowsGroup reports whether a server of the current release knows that the second group exists.
+// knowsGroup reports whether the server knows that the second group exists.
 func (s *server) knowsGroup() bool {
 	first := s.replicas[0]
 	return s.replicas[1] != nil || s.lacksGroup() || first.gate.record().Groups != nil ||
@@ -144,7 +140,7 @@ func (s *server) knowsGroup() bool {
 // checkChangeSucceeds checks that a recovered cluster reports the success of a committed change.
 func (c *cluster) checkChangeSucceeds() {
 	c.continueChange()
-	if p := c.pending; p != nil && c.Tested == Current &&
+	if p := c.pending; p != nil &&
 		groupsync.Includes(new(wire.ConfigurationOf(&c.histories[0].config)), &p.Change) {
 		c.fail("no dead end", "all groups have the change %v, but it does not succeed", p.Change)
 	}

@@ -115,20 +115,13 @@ func (s *server) machineMoves() (all []Move) {
 		return all // the other moves could hide that the volumes still have the data
 	}
 	offer("wipe", s.dirs[0].used)
-	offer("delete-log", r != nil && !s.logDeleted && s.cluster.runsOnlyCurrent())
+	offer("delete-log", r != nil && !s.logDeleted)
 	offer("snapshot", r != nil && r.status.Commit > r.status.Base.Index)
-	offer("upgrade", s.installed != Current)
 	offer("omit-group", !s.cluster.Start.Catalog && !s.omitsGroup && !s.dirs[0].used)
 	offer("list-group", s.omitsGroup && r != nil)
 	offer("lead-group", s.replicas[1] != nil && s.replicas[1].status.Role == raft.Follower &&
 		s.cluster.leader(1) != nil)
 	offer("lag", s.list != nil && s.cluster.added != nil)
-	if s.cluster.hasDeletedLog() {
-		return all // earlier releases do not report a deletion to their leader
-	}
-	offer("install-0.8", s.installed != Release08)
-	offer("install-0.7", s.installed != Release07)
-	offer("install-0.6", s.installed != Release06)
 	return all
 }
 
@@ -156,6 +149,10 @@ func (s *server) membershipMoves() (all []Move) {
 
 // possible reports whether a move can be made now.
 func (c *cluster) possible(m Move) bool {
+	if oldFormats[m.Verb] != nil {
+		return true
+	}
+
 	m.After = 0
 	if m.Server == 0 || m.Other != 0 {
 		return slices.Contains(c.moves(), m)
@@ -181,6 +178,8 @@ func (c *cluster) apply(m Move) {
 		c.unmountAll()
 	case "mount-all":
 		c.mountAll()
+	case "upgrade-from-0.6", "upgrade-from-0.8":
+		c.upgrade(oldFormats[m.Verb])
 	case "add-group":
 		c.addGroup()
 	case "add":
@@ -227,8 +226,6 @@ func (s *server) apply(m Move) {
 				r.step()
 			}
 		}
-	case "upgrade":
-		s.install(Current)
 	case "omit-group":
 		s.omitsGroup = true
 	case "list-group":
@@ -240,19 +237,6 @@ func (s *server) apply(m Move) {
 		leader.step()
 	case "lag":
 		s.lagging = !s.lagging
-	case "install-0.8":
-		s.install(Release08)
-	case "install-0.7":
-		s.install(Release07)
-	case "install-0.6":
-		s.install(Release06)
-	}
-}
-
-func (s *server) install(release Release) {
-	s.installed = release
-	if s.running() {
-		s.restart()
 	}
 }
 

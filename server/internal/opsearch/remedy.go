@@ -26,22 +26,7 @@ func (c *cluster) applyRemedy() bool {
 			}
 		}
 	}
-	return c.restoreFromLearner() || c.restartWaiting() || c.restartAfterOldLearner()
-}
-
-// restartAfterOldLearner follows the advice of docs/older-releases.md for a group in which all
-// voters have lost their data. A learner of release 0.7 or earlier then becomes the leader, but may
-// step down before the voters have recovered. The function restarts the members that are still in
-// doubt, and reports whether there were any.
-func (c *cluster) restartAfterOldLearner() (restarted bool) {
-	for r := range c.replicas {
-		if c.histories[r.group].oldLearner && c.leader(r.group) == nil && r.status.Doubtful {
-			r.logf("REMEDY for %v in group %d: restart", r.server.id, r.group)
-			r.server.restart()
-			restarted = true
-		}
-	}
-	return restarted
+	return c.restoreFromLearner() || c.restartWaiting()
 }
 
 // restartWaiting restarts each member that advises a restart because its group has no leader. It
@@ -53,7 +38,6 @@ func (c *cluster) restartWaiting() bool {
 			if strings.Contains(m.Text, "elect no leader, restart") && c.isMember(r.server.id) &&
 				c.leader(r.group) == nil {
 				r.logf("REMEDY for %v in group %d: %s", r.server.id, r.group, m.Text)
-				r.noteUnreachableHolders()
 				ids = append(ids, r.server.id)
 			}
 		}
@@ -70,10 +54,8 @@ func (r *replica) followAdvice(m wire.Mismatch) bool {
 	case m.Refused:
 		return r.endRefusal(m.Peer, says)
 	case says("has the wrong initial voters"):
-		r.deliberate = true // earlier releases count votes among the wrong servers
 		r.server.rejoin()
 	case says("start and add"):
-		r.deliberate = true // earlier releases avoid this only by chance
 		return r.addRemoved(says)
 	case says("--new"):
 		return r.confirmNew()
@@ -89,20 +71,13 @@ func (r *replica) endRefusal(peer raft.NodeID, says func(string) bool) bool {
 	s, other := r.server, r.cluster.server(peer)
 	oneHistory := !s.stray && !other.stray && r.status.Last.Index > 1 &&
 		other.dirs[r.group].lastIndex() > 1
-	if oneHistory && (!r.guessed || r.Tested == Release07) {
+	if oneHistory {
 		r.fail("no false refusal", "%v and %v refuse each other", s.id, peer)
 	}
-	switch {
-	case slices.Equal(r.gate.record().Voters, r.founders):
-		return false
-	case oneHistory && says("move the file 'founders'"):
-		r.dir.founders = ""
-		s.restart()
-	case says("data directory aside"):
-		s.rejoin()
-	default:
+	if slices.Equal(r.gate.record().Voters, r.founders) || !says("data directory aside") {
 		return false
 	}
+	s.rejoin()
 	return true
 }
 
@@ -113,17 +88,8 @@ func (s *server) rejoin() {
 	s.start()
 }
 
-// noteUnreachableHolders marks the wait as deliberate if a holder is removed or unreachable.
-// The run is then not compared with earlier releases, which persist no wait for such a server.
-func (r *replica) noteUnreachableHolders() {
-	for _, id := range r.holders() {
-		r.deliberate = r.deliberate || !r.isMember(id) || !r.connected(id, r.server.id)
-	}
-}
-
 // endWait moves the replica's directory aside, or only its founders file.
 func (r *replica) endWait(onlyFile bool) {
-	r.noteUnreachableHolders()
 	for _, s := range r.servers {
 		if !r.isMember(s.id) {
 			s.stop()
@@ -141,16 +107,12 @@ func (r *replica) endWait(onlyFile bool) {
 	r.server.restart()
 }
 
-// confirmNew confirms that the second group is new, if that is true. The remedy must be needed only
-// after an earlier release has run, or if the first leader was wiped so early that no other server
-// may have saved its complete inventory.
+// confirmNew confirms that the second group is new, if that is true.
 func (r *replica) confirmNew() bool {
-	g := r.gate.(*currentGate)
-	if r.histories[1].last() > 0 || g.View().Record.New {
+	if r.histories[1].last() > 0 || r.gate.record().New {
 		return false
 	}
-	r.deliberate = r.deliberate || r.ranEarlier || r.wipedEarly
-	g.ConfirmNew()
+	r.gate.ConfirmNew()
 	r.step()
 	return true
 }

@@ -18,7 +18,7 @@ type replica struct {
 	group  int
 	dir    *directory
 	host   *host.Host
-	gate   gate
+	gate   *gate
 
 	status   raft.Status
 	config   raft.Configuration // status.Config, unpacked
@@ -32,22 +32,12 @@ type replica struct {
 
 var _ host.Env = (*replica)(nil)
 
-// gate is the code with which one release decides who may vote.
-type gate interface {
-	record() *wire.Record
-	meet(id raft.NodeID, boot uint32, record *wire.Record)
-	admit(m *raft.Message) bool
-	// update is called before and after each step of the host.
-	update()
-	mismatches() []wire.Mismatch
-}
-
 // open starts a replica, and returns the initial voters that its core uses.
 func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	c, d := s.cluster, &s.dirs[group]
 	r := &replica{cluster: c, server: s, group: group, dir: d,
 		answers: map[raft.Ref]trace.Answered{}}
-	d.used, d.ranOlder = true, d.ranOlder || s.predatesHolders()
+	d.used = true
 
 	im := d.image
 	im.Entries = slices.Clone(im.Entries)
@@ -64,17 +54,7 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	// Small batches let a restart leave a server with a part of the log.
 	cfg.MaxBatch, cfg.MaxInflight, cfg.KeepBytes = 1, 1, 0
 	cfg.Heartbeat, cfg.CatchUp = 50*raft.Millisecond, 2*raft.Second
-	cfg.LimitCampaigns = s.release() >= Release08
-	cfg.SkipStaleRejections = s.release() == Current
-
-	switch s.release() {
-	case Release06:
-		r.gate = open06(r, &cfg)
-	case Release07:
-		r.gate = open07(r, &cfg)
-	case Release08, Current:
-		r.gate = openCurrent(r, &cfg, &im)
-	}
+	r.gate = openGate(r, &cfg, &im)
 
 	var err error
 	r.host, err = host.New(cfg, host.Options{}, im, d.snapshot, machine.NewKV(), r)
@@ -99,20 +79,12 @@ func (s *server) open(group int, list []raft.NodeID, isNew bool) []raft.NodeID {
 	return cfg.Members
 }
 
-// checksFlags reports whether 'raftarium serve' compares --peers with this replica's directory.
-func (r *replica) checksFlags() bool { return r.group == 0 && !r.server.embedded() }
-
-func (r *replica) refuseFlags() {
-	r.fail("reversible", "release %v refuses the unchanged flags of %v", r.server.release(),
-		r.server.id)
-}
-
 func (r *replica) step() {
 	r.gate.update()
 	r.host.Do(r.now)
 	r.observe()
 	r.gate.update()
-	if r.hasWrongList() && r.holders() == nil {
+	if r.hasWrongList() && r.gate.view.Holders == nil {
 		r.exclude(wrongList)
 	}
 }
@@ -165,7 +137,7 @@ func (r *replica) meet(id raft.NodeID, h *hello) {
 	if r.group == 0 {
 		record = founders.WithGroups(record, map[string]*wire.Record{groupName: h.records[1]})
 	}
-	r.gate.meet(id, h.boot, record)
+	r.gate.Meet(id, h.boot, record)
 	if record != nil && record.HasData {
 		r.noteContact(id)
 	}
@@ -178,7 +150,7 @@ func (r *replica) receive(m *raft.Message) {
 	} else if fromLeader(m) {
 		r.noteContact(m.From)
 	}
-	if r.gate.admit(m) {
+	if r.gate.Admit(m) == founders.Deliver {
 		r.checkSender(m)
 		r.gate.update()
 		r.host.Deliver(r.now, *m, 0)

@@ -34,7 +34,6 @@ func (c *cluster) restoreFromLearner() bool {
 	}
 
 	c.logf("REMEDY for group %d: restore from %v", best.group, best.server.id)
-	c.deliberate = true // the voters' volumes may only be unmounted
 	c.restore(best.server)
 	return true
 }
@@ -72,5 +71,5 @@ func (d *directory) restoredFor(voters []raft.NodeID) directory {
 	im.Entries = append(slices.Clone(im.Entries), raft.Entry{Index: last.Index + 1, Term: last.Term,
 		Pos: last.Pos, Kind: raft.EntryConfig, Data: []byte(config.Pack())})
 	return directory{image: im, snapshot: d.snapshot, founders: string(file.Encode()),
-		founding: voters, writer: Current}
+		founding: voters}
 }

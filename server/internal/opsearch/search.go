@@ -51,15 +51,14 @@ func (c *cluster) interruptions() (all []Move) {
 }
 
 // Random runs the sequence that a seed determines.
-func Random(seed uint64, tested Release) (Sequence, Result) {
+func Random(seed uint64) (Sequence, Result) {
 	random := rand.New(rand.NewPCG(seed, 0))
-	c := Sequence{Start: Starts[seed%uint64(len(Starts))], Seed: seed, Tested: tested}.play(nil)
+	c := Sequence{Start: Starts[seed%uint64(len(Starts))], Seed: seed}.play(nil)
 	// Each sequence has its own mix of verbs, so that some concentrate on a few.
-	verbs := []string{"start", "start", "start", "add", "reconnect", "upgrade"}
+	verbs := []string{"start", "start", "start", "add", "reconnect"}
 	for _, verb := range []string{"stop", "isolate", "wipe", "wipe", "write", "snapshot", "add",
-		"remove", "replace", "add-group", "install-0.7", "install-0.6", "restart", "power-cut",
-		"install-0.8", "add-learner", "omit-group", "list-group", "lead-group", "lag",
-		"delete-log", "delete-log", "unmount-all", "mount-all"} {
+		"remove", "replace", "add-group", "restart", "power-cut", "add-learner", "omit-group",
+		"list-group", "lead-group", "lag", "delete-log", "delete-log", "unmount-all", "mount-all"} {
 		if random.IntN(2) == 0 {
 			verbs = append(verbs, verb)
 		}
@@ -85,7 +84,7 @@ func (c *cluster) choose(random *rand.Rand, verbs []string, interrupts bool) Mov
 			Move{Verb: "power-cut", Server: r.server.id})
 	}
 	if interrupts {
-		verbs = []string{"restart", "power-cut", "stop", "isolate", "upgrade", "start"}
+		verbs = []string{"restart", "power-cut", "stop", "isolate", "start"}
 	}
 	random.Shuffle(len(all), func(i, j int) { all[i], all[j] = all[j], all[i] })
 	for _, v := range random.Perm(len(verbs)) {

@@ -63,7 +63,7 @@ func (c *tally) add(s Sequence, r Result) {
 
 func parse(t *testing.T, text string) Sequence {
 	head, moves, _ := strings.Cut(text, ":")
-	s, name := Sequence{Tested: Current, Moves: ParseMoves(cmp.Or(strings.TrimSpace(moves), "none"))}, ""
+	s, name := Sequence{Moves: ParseMoves(cmp.Or(strings.TrimSpace(moves), "none"))}, ""
 	_, err := fmt.Sscan(head, &name, &s.Seed)
 	i := slices.IndexFunc(Starts, func(s *Start) bool { return s.Name == name })
 	if err != nil || i < 0 {
@@ -78,7 +78,7 @@ func TestEveryShortSequenceKeepsTheProperties(t *testing.T) {
 	for _, start := range Starts {
 		t.Run(start.Name, func(t *testing.T) {
 			c := newTally(t)
-			for s, r := range (Sequence{Start: start, Tested: Current}).Extensions(*depth) {
+			for s, r := range (Sequence{Start: start}).Extensions(*depth) {
 				c.add(s, r)
 			}
 		})
@@ -91,7 +91,7 @@ func TestRandomSequencesKeepTheProperties(t *testing.T) {
 	c := newTally(t)
 	end := time.Now().Add(*duration)
 	for n := uint64(0); n < sample || time.Now().Before(end); n++ {
-		c.add(Random(*firstSeed+n, Current))
+		c.add(Random(*firstSeed + n))
 	}
 }
 
@@ -99,17 +99,13 @@ func TestRandomSequencesKeepTheProperties(t *testing.T) {
 func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
 	for rule, text := range map[int]string{
 		1:  "grown 0: stop S3, wipe S1, start S1 list=founders, power-cut S1",
-		2:  "replaced 0: wipe S1, stop S3, start S1 list=members, install-0.6 S1",
-		6:  "grown 0: stop S3, install-0.6 S2, wipe S1, start S1 list=founders, power-cut S1",
-		12: "one 0: start S2 list=founders new, install-0.6 S2, add S2, remove S1, stop S1",
 		13: "one 0: start S2 list=three, start S3 list=three, wipe S1, start S1 list=three",
 		17: "upgraded 0: stop S1, start S2 list=three new, start S3 list=three new",
 		19: "one 0: start S2 list=three new, start S3 list=three new, isolate S1, add-group",
-		21: "half-upgraded 8350: add S4, stop S3, add-group, start S5 list=founders, start S2, upgrade S3",
 		22: "two 154730: remove S1, wipe S1, snapshot S2, start S1 list=founders, add-group",
 		23: "one 0: add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1, list-group S2",
 		24: "one 0: start S2 list=founders, replace S1 S2, wipe S1, start S3 list=founders, replace S2 S3, wipe S2, add-group",
-		25: "moved 0: upgrade S2, list-group S2",
+		25: "moved 0: list-group S2",
 		28: "init-three 0: write, unmount-all, mount-all",
 	} {
 		if r := parse(t, text).Run(nil); r != (Result{}) {
@@ -127,22 +123,14 @@ func TestALearnerWithTheOnlyCopyWaitsForARestore(t *testing.T) {
 		!strings.Contains(after, "S2 leads group 0") || !strings.Contains(after, "S2 leads group 1") {
 		t.Errorf("%+v\n%s", r, &log)
 	}
-	s.Tested = Release08
-	if r := s.Run(nil); r.Property != "no dead end" {
-		t.Errorf("release 0.8 names no remedy, but the run ends with %+v", r)
-	}
 }
 
-func TestTheseLossesNeedOneRemedy(t *testing.T) {
-	for remedy, text := range map[string]string{
-		"--new":     "empty 21054: start S1 list=founders, start S2 list=founders, start S3 list=founders, power-cut S1 after=11, wipe S2, add-group",
-		": restart": "grouped 24219: add S4, start S4 list=itself new, wipe S1, wipe S3, wipe S2, install-0.6 S4",
-	} {
-		var log strings.Builder
-		r := parse(t, text).Run(&log)
-		if r != (Result{Remedies: 1}) || !strings.Contains(log.String(), remedy) {
-			t.Errorf("%s: %+v, want one remedy with %q\n%s", text, r, remedy, &log)
-		}
+func TestAGroupNeedsAConfirmationIfTheFirstLeaderIsWipedAtOnce(t *testing.T) {
+	var log strings.Builder
+	r := parse(t, "empty 21054: start S1 list=founders, start S2 list=founders, "+
+		"start S3 list=founders, power-cut S1 after=11, wipe S2, add-group").Run(&log)
+	if r != (Result{Remedies: 1}) || !strings.Contains(log.String(), "--new") {
+		t.Errorf("%+v, want one remedy with --new\n%s", r, &log)
 	}
 }
 
@@ -162,22 +150,19 @@ func TestRareSequencesKeepTheProperties(t *testing.T) {
 }
 
 func TestEveryExclusionIsAnEntryOfTheFailureModel(t *testing.T) {
-	for page, entries := range map[string][]string{
-		"docs/failure-model.md":  {allCopiesLost, noContact, halfLost, secondCluster},
-		"docs/older-releases.md": {wrongList, earlierRelease, olderGroups},
-	} {
-		text, err := os.ReadFile("../../../" + page)
-		if err != nil {
-			t.Fatal(err)
-		}
+	const page = "docs/failure-model.md"
+	text, err := os.ReadFile("../../../" + page)
+	if err != nil {
+		t.Fatal(err)
+	}
 
-		oneLine := strings.Join(strings.Fields(string(text)), " ")
-		_, section, _ := strings.Cut(oneLine, "# Failures that are not tolerated")
-		section, _, _ = strings.Cut(section, "## ")
-		for _, entry := range entries {
-			if !strings.Contains(section, entry) {
-				t.Errorf("%s lacks the entry %q", page, entry)
-			}
+	oneLine := strings.Join(strings.Fields(string(text)), " ")
+	_, section, _ := strings.Cut(oneLine, "# Failures that are not tolerated")
+	section, _, _ = strings.Cut(section, "## ")
+	section = strings.ReplaceAll(section, "[", "") // an entry may end with the text of a link
+	for _, entry := range []string{allCopiesLost, noContact, halfLost, secondCluster, wrongList} {
+		if !strings.Contains(section, entry) {
+			t.Errorf("%s lacks the entry %q", page, entry)
 		}
 	}
 }

@@ -13,11 +13,10 @@ import (
 // Start is a cluster from which the search begins.
 type Start struct {
 	Name     string
-	Founders int     // the founders are S1 up to this server
-	Release  Release // initially installed on all servers
-	Catalog  bool    // groups are added to the catalog, and not to each server's settings
-	Embedded bool    // the servers are Go programs, and not 'raftarium serve'
-	Markers  bool    // the servers have a folder for their data markers, as after 'init'
+	Founders int  // the founders are S1 up to this server
+	Catalog  bool // groups are added to the catalog, and not to each server's settings
+	Embedded bool // the servers are Go programs, and not 'raftarium serve'
+	Markers  bool // the servers have a folder for their data markers, as after 'init'
 	Setup    []Move
 }
 
@@ -30,30 +29,31 @@ const (
 
 // Starts are the clusters from which the search begins.
 var Starts = []*Start{
-	{Name: "empty", Founders: 3, Release: Current, Embedded: true},
-	{Name: "one", Founders: 1, Release: Current, Setup: ParseMoves(startOne)},
-	{Name: "two", Founders: 1, Release: Current, Setup: ParseMoves(startOne + growToTwo)},
-	{Name: "three", Founders: 3, Release: Current, Catalog: true, Setup: ParseMoves(startThree)},
-	{Name: "grown", Founders: 1, Release: Current, Catalog: true,
+	{Name: "empty", Founders: 3, Embedded: true},
+	{Name: "one", Founders: 1, Setup: ParseMoves(startOne)},
+	{Name: "two", Founders: 1, Setup: ParseMoves(startOne + growToTwo)},
+	{Name: "three", Founders: 3, Catalog: true, Setup: ParseMoves(startThree)},
+	{Name: "grown", Founders: 1, Catalog: true,
 		Setup: ParseMoves(startOne + ", add-group" + grow)},
-	{Name: "replaced", Founders: 3, Release: Current,
+	{Name: "replaced", Founders: 3,
 		Setup: ParseMoves(startThree + ", start S4 list=founders, replace S2 S4, stop S2")},
-	{Name: "half-upgraded", Founders: 3, Release: Release06,
-		Setup: ParseMoves(startThree + ", upgrade S1, remove S2, stop S2, start S4 list=members")},
-	{Name: "upgraded", Founders: 1, Release: Release06, Embedded: true,
-		Setup: ParseMoves(startOne + ", snapshot S1, upgrade S1, upgrade S2, upgrade S3")},
-	{Name: "grouped", Founders: 1, Release: Current,
+	{Name: "shrunk", Founders: 3, Setup: ParseMoves(startThree +
+		", remove S2, stop S2, upgrade-from-0.6, start S4 list=members")},
+	{Name: "upgraded", Founders: 1, Embedded: true,
+		Setup: ParseMoves(startOne + ", snapshot S1, upgrade-from-0.6")},
+	{Name: "grouped", Founders: 1,
 		Setup: ParseMoves(startOne + ", add-group" + grow)},
-	{Name: "moved", Founders: 1, Release: Release07, Setup: ParseMoves(startOne +
-		", add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1")},
-	{Name: "previous", Founders: 1, Release: Release08, Catalog: true,
-		Setup: ParseMoves(startOne + ", add-group, write, start S2 list=founders")},
-	{Name: "init", Founders: 3, Release: Current, Catalog: true, Markers: true},
-	{Name: "init-three", Founders: 3, Release: Current, Catalog: true, Markers: true,
+	{Name: "moved", Founders: 1, Setup: ParseMoves(startOne +
+		", add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1" +
+		", upgrade-from-0.8")},
+	{Name: "previous", Founders: 1, Catalog: true,
+		Setup: ParseMoves(startOne + ", add-group, write, start S2 list=founders, upgrade-from-0.8")},
+	{Name: "init", Founders: 3, Catalog: true, Markers: true},
+	{Name: "init-three", Founders: 3, Catalog: true, Markers: true,
 		Setup: ParseMoves(startThree + ", add-group")},
-	{Name: "init-learner", Founders: 1, Release: Current, Markers: true,
+	{Name: "init-learner", Founders: 1, Markers: true,
 		Setup: ParseMoves(startOne + ", start S2 list=founders, add-learner S2")},
-	{Name: "init-grown", Founders: 1, Release: Current, Catalog: true, Markers: true,
+	{Name: "init-grown", Founders: 1, Catalog: true, Markers: true,
 		Setup: ParseMoves(startOne + grow)},
 }
 
@@ -88,10 +88,9 @@ func ParseMoves(text string) (moves []Move) {
 
 // Sequence determines a run.
 type Sequence struct {
-	Start  *Start
-	Seed   uint64  // of the election timeouts and the connection delays
-	Tested Release // runs in place of all later releases
-	Moves  []Move  // those that are impossible at their turn are skipped
+	Start *Start
+	Seed  uint64 // of the election timeouts and the connection delays
+	Moves []Move // those that are impossible at their turn are skipped
 }
 
 // String returns the start, the seed and the moves.
@@ -139,7 +138,7 @@ func (c *cluster) move(m Move, writes int) {
 // Run runs the sequence and checks the properties. It describes the run in log, which may be nil.
 func (s Sequence) Run(log io.Writer) Result { return s.play(log).conclude() }
 
-// conclude finishes a run whose moves have been made, and compares it with the earlier releases.
+// conclude finishes a run whose moves have been made.
 func (c *cluster) conclude() Result {
 	if !c.result.ended() {
 		c.finish()
@@ -149,16 +148,6 @@ func (c *cluster) conclude() Result {
 			c.logf("END %v group %d: %v in term %d, last %d, doubtful %v, %v, %q %v", r.server.id,
 				r.group, r.status.Role, r.status.Term, r.status.Last.Index, r.status.Doubtful,
 				r.config, r.dir.founders, r.gate.mismatches())
-		}
-	}
-	if c.result.Remedies == 0 || c.Tested != Current || c.guessed || c.deliberate {
-		return c.result
-	}
-	for _, release := range []Release{Release06, Release07, Release08} {
-		earlier := *c.Sequence
-		earlier.Tested = release
-		if earlier.Run(nil) == (Result{}) {
-			c.fail("no regression", "a remedy is needed, but release %v needs none", release)
 		}
 	}
 	return c.result

@@ -6,25 +6,10 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Release is the version of a server's program.
-type Release uint8
-
-// The releases, oldest first.
-const (
-	Release06 Release = iota
-	Release07
-	Release08
-	Current
-)
-
-// String returns the version number.
-func (r Release) String() string { return [...]string{"0.6", "0.7", "0.8", "current"}[r] }
-
 // server is one machine, with its settings, its data directory and, while it runs, its replicas.
 type server struct {
 	cluster    *cluster
 	id         raft.NodeID
-	installed  Release
 	list       []raft.NodeID // Config.Members; nil before the first start
 	isNew      bool          // Config.New
 	isolated   bool          // it reaches only other isolated servers
@@ -53,13 +38,10 @@ type directory struct {
 	// These fields are known only to the search.
 	contacts []raft.NodeID // the members with data that have contacted the server
 	listed   []raft.NodeID // those members, and the members that they listed
-	metOlder bool          // one of them ran an earlier release, which announces no members
 	shown    raft.Mark     // the end of the longest log that a candidate has shown to the server
 	shownBy  raft.NodeID
-	used     bool    // a server has started on it
-	wiped    bool    // it has replaced an earlier directory
-	ranOlder bool    // an earlier release than the tested one has used the directory
-	writer   Release // the release that last wrote or checked the founders file
+	used     bool // a server has started on it
+	wiped    bool // it has replaced an earlier directory
 }
 
 func (d *directory) lastIndex() raft.Index {
@@ -78,12 +60,7 @@ type addedGroup struct {
 	entry raft.Mark // the entry of the first group that adds it to the catalog
 }
 
-func (s *server) running() bool    { return s.replicas[0] != nil }
-func (s *server) release() Release { return min(s.installed, s.cluster.Tested) }
-
-// predatesHolders reports whether the server runs a release that is older than both 0.8 and the
-// tested one.
-func (s *server) predatesHolders() bool { return s.release() < min(s.cluster.Tested, Release08) }
+func (s *server) running() bool { return s.replicas[0] != nil }
 
 // embedded reports whether the server is a Go program. 'raftarium serve' checks its flags against
 // the directory, and has no public flag for Config.New.
@@ -92,8 +69,7 @@ func (s *server) embedded() bool { return s.isNew || s.cluster.Start.Embedded }
 func (s *server) start() {
 	c := s.cluster
 	s.boot, s.startedAt = s.boot+1, c.now
-	c.logf("%v starts: release %v, list %v, New %v", s.id, s.release(), s.list, s.isNew)
-	c.ranEarlier = c.ranEarlier || s.release() < Current
+	c.logf("%v starts: list %v, New %v", s.id, s.list, s.isNew)
 	voters := s.open(0, s.list, s.isNew)
 	if d := &s.dirs[1]; d.founding == nil && c.added != nil && !c.Start.Catalog &&
 		!s.omitsGroup {
@@ -123,9 +99,6 @@ func (s *server) restart() {
 // wipe stops the server and gives it an empty directory.
 func (s *server) wipe() {
 	s.stop()
-	if h := &s.cluster.histories[0]; h.last() <= 1 && h.firstLeader == s.id {
-		s.cluster.wipedEarly = true
-	}
 	s.dirs, s.isNew, s.stray = [groups]directory{{wiped: true}, {wiped: true}}, false, false
 	s.cluster.checkSurvivors()
 }
@@ -169,12 +142,8 @@ func (c *cluster) reconcileGroups() {
 			s.dirs[1].founding = c.added.Members
 			s.open(1, c.added.Members, s.isNew || c.added.Boots[s.id] == s.boot)
 		}
-		switch r := s.replicas[1]; {
-		case r == nil:
-		case s.release() == Current:
+		if r := s.replicas[1]; r != nil {
 			r.syncMembers()
-		default:
-			r.copyOwnView()
 		}
 	}
 	c.continueChange()

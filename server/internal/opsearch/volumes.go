@@ -10,12 +10,9 @@ import (
 // markerName is the name of every data marker in the servers' messages.
 const markerName = "MARKER"
 
-// keepsMarker reports whether the server creates and obeys a data marker.
-func (s *server) keepsMarker() bool { return s.cluster.Start.Markers && s.release() == Current }
-
 // markerPath returns the value of founders.Settings.Marker.
 func (r *replica) markerPath() string {
-	if r.group == 0 && r.server.keepsMarker() && r.server.marked {
+	if r.group == 0 && r.server.marked {
 		return markerName
 	}
 	return ""
@@ -30,16 +27,10 @@ func (c *cluster) volumeMoves() []Move {
 	switch {
 	case c.isUnmounted():
 		return []Move{{Verb: "mount-all"}}
-	case c.Start.Markers && c.runsOnlyCurrent() && c.histories[0].last() > 0:
+	case c.Start.Markers && c.histories[0].last() > 0:
 		return []Move{{Verb: "unmount-all"}}
 	}
 	return nil
-}
-
-// runsOnlyCurrent reports whether no earlier release has run, or will run at the next start.
-func (c *cluster) runsOnlyCurrent() bool {
-	isEarlier := func(s *server) bool { return s.release() < Current }
-	return !c.ranEarlier && !slices.ContainsFunc(c.servers, isEarlier)
 }
 
 // unmountAll is a power failure after which every server has an empty mount point.
@@ -90,7 +81,6 @@ func (c *cluster) mountAsAdvised() bool {
 		return false
 	}
 	c.logf("REMEDY: mount the volumes")
-	c.deliberate = true // earlier releases start an empty cluster
 	c.mountAll()
 	return true
 }
@@ -104,7 +94,6 @@ func (c *cluster) startOverAsAdvised() bool {
 	}
 
 	c.logf("REMEDY: start over")
-	c.deliberate = true
 	for _, s := range c.servers {
 		s.marked = false
 	}
@@ -130,7 +119,7 @@ func (c *cluster) advises(words string) bool {
 // with a marker may have voted for it. If the cluster has committed entries, its initial voters
 // must not have elected that leader.
 func (r *replica) checkMarkers() {
-	if r.group > 0 || r.status.Last.Index > 1 || !r.Start.Markers || !r.runsOnlyCurrent() {
+	if r.group > 0 || r.status.Last.Index > 1 || !r.Start.Markers {
 		return
 	}
 
@@ -146,7 +135,7 @@ func (r *replica) checkMarkers() {
 
 // createMarker does what a server does once its first group has a durable entry.
 func (r *replica) createMarker() {
-	if r.group == 0 && r.server.keepsMarker() {
+	if r.group == 0 && r.Start.Markers {
 		r.server.marked = true
 	}
 }
