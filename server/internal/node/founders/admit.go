@@ -94,8 +94,9 @@ func (g *Gate) isIntruder(m *raft.Message) bool {
 	return st.Quiescent && g.first != nil && !slices.Contains(g.first.Record.Members, m.From)
 }
 
-// hidesVoters reports whether a server of release 0.6 asks for a vote to found a group that is not
-// in the catalog. It would use the voters in its own settings, which no other server could learn.
+// hidesVoters reports whether a server asks for a vote to found a group that is not in the catalog,
+// before it has announced its record of that group. Its followers could not learn which initial
+// voters it uses.
 func (g *Gate) hidesVoters(m *raft.Message) bool {
 	vote, ok := m.Body.(*raft.RequestVote)
 	return ok && vote.LastIndex == 0 && g.settings.Additional && !g.settings.FromCatalog &&

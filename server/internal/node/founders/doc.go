@@ -40,7 +40,8 @@
 //	19  empty        the first group has no leader           does not campaign
 //	20  empty        its initial voters are obsolete, and    takes the cluster's current voters
 //	                 it is not in the catalog
-//	21  any          an empty server of 0.6 campaigns        votes only if a catalog has the group
+//	21  any          an empty peer campaigns before it has   votes only if a catalog has the group
+//	                 announced its record
 //	22  waiting      a holder belongs to a second cluster    stops waiting for that holder
 //
 //	    the inventory of groups (inventory.go):
@@ -65,8 +66,8 @@
 //
 // A wait has no timeout, because an unreachable holder may still have the data. If the holders are
 // gone for good, an operator ends it as View.Mismatches says. Unknown initial voters match any
-// others, and so does a peer of release 0.6, which announces no record. Servers that refuse each
-// other stay connected, so that both can name both sides.
+// others, and so does a peer that has not announced its record yet. Servers that refuse each other
+// stay connected, so that both can name both sides.
 //
 // Rule 28 is the only one that needs no contact with a peer. It covers a cluster in which every
 // server starts empty, and a sole voter that cannot reach its learners.
@@ -83,5 +84,5 @@
 // complete inventory also completes one.
 //
 // The inventory is gossiped, and not logged, because a ledger or a custom machine has no place for
-// it in the log, and earlier releases could not read a new kind of entry.
+// it in the log.
 package founders

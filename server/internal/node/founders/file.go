@@ -18,17 +18,17 @@ import (
 //
 //	S1                 one line for each initial voter; none if they are unknown
 //	configured:1,2,3   see File.Configured
-//	waiting:yes        see File.Waiting; also mismatched:yes
+//	mismatched:yes     see File.Mismatched
 //	holders:2,3        see File.Holders; also unconfirmed:yes
 //	best:2,7,900       see File.Best: the server, the term and the index
 //	groups:a,b         see File.Groups; also all-groups:yes and latecomer:yes
 //	custom:my+counter  the machine; a name without special characters has no prefix
 //
-// Release 0.6 and earlier write only the voters and the unescaped machine. They read every word
-// that starts with S and a digit as a voter, and the last other word as the machine. They refuse
-// voters that differ from --peers, so such voters are written in lower case. Later releases skip
-// from the first word that they do not know to the last word, so the words that were added after
-// 0.7 are in the order of their release, and are written only if a machine follows them.
+// A reader skips from the first word that it does not know to the last word, which is the machine.
+// A new word must therefore be written just before the machine, so that a downgrade loses no other.
+//
+// A file from release 0.6 or earlier has only the voters and the unescaped machine. A file from
+// releases 0.7 to 0.12 may have waiting:yes, and voters in lower case.
 const FileName = "founders"
 
 const (
@@ -73,10 +73,10 @@ type File struct {
 
 	// Mismatched means that this server is empty, and that a peer has different initial voters or
 	// a different kind of state machine, so this server's settings may need to be corrected.
-	// Waiting is how release 0.7 records that such a server has holders.
-	Waiting, Mismatched bool
+	Mismatched bool
 
-	blocksDowngrade bool // release 0.7 has written voters that release 0.6 would refuse
+	// Waiting is read, but never written. Release 0.7 stored it instead of Holders.
+	Waiting bool
 }
 
 // LogEnd is the last entry of a server's log.
@@ -141,7 +141,6 @@ func Parse(text, machine string) (f File) {
 		f = File{}
 	}
 
-	upperCase := strings.HasPrefix(text, "S")
 	for text != "" {
 		word := strings.Fields(text)[0]
 		if !f.parseWord(word) {
@@ -155,7 +154,6 @@ func Parse(text, machine string) (f File) {
 	}
 
 	slices.Sort(f.Voters)
-	f.blocksDowngrade = upperCase && len(f.Configured) > 0 && !slices.Equal(f.Voters, f.Configured)
 	return f
 }
 
@@ -227,11 +225,11 @@ func decodeMachine(text string) string {
 	return text
 }
 
-// EncodeMachine encodes the name of a state machine as a line of the file, which every version
-// parses as one name.
+// EncodeMachine encodes the name of a state machine as a line of the file. It escapes a name
+// that Parse would read as something else.
 func EncodeMachine(name string) string {
 	escaped := url.QueryEscape(name)
-	if name == "" || escaped != name || name[0] == 'S' || Parse(name, "").Machine != name {
+	if name == "" || escaped != name || Parse(name, "").Machine != name {
 		return customPrefix + escaped
 	}
 	return name
@@ -247,28 +245,18 @@ func (f *File) Encode() []byte {
 	}
 
 	for _, id := range f.Voters {
-		line := id.String()
-		if !slices.Equal(f.Voters, f.Configured) {
-			// Lower case keeps a downgrade to release 0.6 possible. That release refuses a file
-			// whose voters differ from --peers, but it recognizes a voter only by an upper-case S.
-			line = strings.ToLower(line)
-		}
-		lines = append(lines, line)
+		lines = append(lines, id.String())
 	}
-
 	lines = append(lines, configuredPrefix+encodeIDs(f.Configured))
-	add(waitingLine, f.Waiting)
 	add(mismatchedLine, f.Mismatched)
-	if f.HasMachine {
-		add(holdersPrefix+encodeIDs(f.Holders), len(f.Holders) > 0)
-		add(fmt.Sprintf(bestPrefix+"%d,%d,%d", f.Best.Server, f.Best.Term, f.Best.Index),
-			f.Best.Server != 0)
-		add(unconfirmedLine, f.Unconfirmed)
-		add(groupsPrefix+strings.Join(f.Groups, ","), len(f.Groups) > 0)
-		add(allGroupsLine, f.AllGroups)
-		add(latecomerLine, f.Latecomer)
-		lines = append(lines, EncodeMachine(f.Machine))
-	}
+	add(holdersPrefix+encodeIDs(f.Holders), len(f.Holders) > 0)
+	add(fmt.Sprintf(bestPrefix+"%d,%d,%d", f.Best.Server, f.Best.Term, f.Best.Index),
+		f.Best.Server != 0)
+	add(unconfirmedLine, f.Unconfirmed)
+	add(groupsPrefix+strings.Join(f.Groups, ","), len(f.Groups) > 0)
+	add(allGroupsLine, f.AllGroups)
+	add(latecomerLine, f.Latecomer)
+	add(EncodeMachine(f.Machine), f.HasMachine)
 	return []byte(strings.Join(lines, "\n") + "\n")
 }
 

@@ -1,10 +1,8 @@
 package founders
 
 import (
-	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
@@ -13,23 +11,10 @@ import (
 var names = []string{"kv", "ledger", "counter", "my counter", "my kv", "KV", "S3", "S9", "S3store",
 	"s4", "S3 store", "two\nlines", "计数器", "100%", "a+b", "custom:x", "waiting:yes"}
 
-// parseAs06 is the parser of release 0.6.
-func parseAs06(text string) (voters []raft.NodeID, machine string) {
-	for _, word := range strings.Fields(text) {
-		var id uint32
-		if n, _ := fmt.Sscanf(word, "S%d", &id); n == 1 {
-			voters = append(voters, raft.NodeID(id))
-		} else {
-			machine = word
-		}
-	}
-	return voters, machine
-}
-
-func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
+func TestEveryMachineNameIsReadAsItWasWritten(t *testing.T) {
 	for _, name := range append(names, "", " padded ") {
-		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 3}, Machine: name,
-			HasMachine: true, Waiting: true, Mismatched: true, Unconfirmed: true,
+		f := File{Voters: []raft.NodeID{1, 3}, Configured: []raft.NodeID{1, 2}, Machine: name,
+			HasMachine: true, Mismatched: true, Unconfirmed: true,
 			Best: LogEnd{3, 7, 900}, Holders: []raft.NodeID{3, 4},
 			Groups: []string{"kv", "s2"}, AllGroups: true, Latecomer: true}
 		text := string(f.Encode())
@@ -38,20 +23,22 @@ func TestEveryMachineNameSurvivesThisAndTheEarlierParser(t *testing.T) {
 				t.Errorf("%q, read for the machine %q, is %+v", text, hint, got)
 			}
 		}
-		voters, machine := parseAs06(text)
-		if builtIn := name == "kv" || name == "ledger"; !slices.Equal(voters, f.Voters) ||
-			builtIn != (machine == "kv" || machine == "ledger") || builtIn && machine != name {
-			t.Errorf("0.6 reads %q as %v and %q", text, voters, machine)
-		}
 	}
 }
 
-func TestAdoptedVotersAreHiddenFromRelease06(t *testing.T) {
-	f := File{Voters: one, Configured: three, Machine: "kv", HasMachine: true}
-	text := string(f.Encode())
-	if voters, machine := parseAs06(text); voters != nil || machine != "kv" ||
-		!reflect.DeepEqual(Parse(text, ""), f) {
-		t.Errorf("%q is read as %+v, and by 0.6 as %v and %q", text, Parse(text, ""), voters, machine)
+func TestAFileWithoutAMachineKeepsTheWaitAndTheInventory(t *testing.T) {
+	f := File{Configured: three, Holders: one, Groups: []string{"kv"}, AllGroups: true}
+	if got := Parse(string(f.Encode()), "kv"); !reflect.DeepEqual(got, f) {
+		t.Errorf("%q is read as %+v", f.Encode(), got)
+	}
+}
+
+func TestAFileOfRelease012IsRead(t *testing.T) {
+	got := Parse("s1\nconfigured:1,2,3\nwaiting:yes\nmismatched:yes\nholders:1\ncustom:Store\n", "")
+	want := File{Voters: one, Configured: three, Waiting: true, Mismatched: true, Holders: one,
+		Machine: "Store", HasMachine: true}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
 	}
 }
 

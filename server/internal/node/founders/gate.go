@@ -77,8 +77,8 @@ func (g *Gate) Meet(id raft.NodeID, incarnation uint32, record *wire.Record) {
 	}
 	p, hasData := &g.peers[i], record != nil && record.HasData
 	if p.incarnation == incarnation && p.record != nil && p.record.HasData && !hasData {
-		// This is a stale announcement from the peer's other connection. The caller cannot filter
-		// out those of release 0.9 and earlier, whose hellos have no sequence number.
+		// A running process never loses its entries. The peer has omitted the record from a hello
+		// that was too large, or has read it before the one that it sent on another connection.
 		return
 	}
 	p.incarnation, p.record = incarnation, record
@@ -150,7 +150,6 @@ func (g *Gate) decide() {
 				mismatch.VotersDiffer(&g.view.Record, p.record)
 		}
 	}
-	f.Waiting = f.Mismatched && g.waiting()
 
 	g.disk.dirty = g.settings.Dir != ""
 }

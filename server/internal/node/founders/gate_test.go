@@ -62,12 +62,12 @@ func TestAGateAdmitsMessagesByTheTwoRecords(t *testing.T) {
 		want string // a for AppendEntries, r for its reply, v for a vote request, w for waiting
 	}{
 		"equal":          {record{Voters: one, HasData: true}, &record{Voters: one, HasData: true}, "vra"},
-		"an older peer":  {record{Voters: one, HasData: true}, nil, "vra"},
+		"no record yet":  {record{Voters: one, HasData: true}, nil, "vra"},
 		"unknown voters": {record{HasData: true}, &record{Voters: one, HasData: true}, "vra"},
 		"two clusters":   {record{Voters: three, HasData: true}, &record{Voters: one, HasData: true}, ""},
 		"an empty peer":  {record{Voters: one, HasData: true}, &record{Voters: three}, "vr"},
 		"empty itself":   {record{Voters: three}, &record{Voters: one, HasData: true}, "wvra"},
-		"another kind":   {record{Machine: "kv"}, &record{Machine: "ledger", HasData: true}, "w"},
+		"another kind":   {record{Machine: "kv"}, &record{Machine: "ledger", HasData: true, Members: one}, "w"},
 		"custom and kv":  {record{Machine: "kv"}, &record{Machine: "counter"}, ""},
 		"another name":   {record{Machine: "old"}, &record{Machine: "new"}, "vra"},
 		"a wrapper":      {record{Machine: "kv"}, &record{Machine: "metered", Wraps: "kv"}, "vra"},
@@ -160,7 +160,7 @@ func TestAnUnlistedLeaderIsAdmittedOnlyAfterTheOwnLeaderIsLost(t *testing.T) {
 	}
 }
 
-func TestAHolderOfRelease06ShowsByItsCampaignThatItHasLostItsData(t *testing.T) {
+func TestAHolderShowsByItsCampaignThatItHasLostItsData(t *testing.T) {
 	g := openGate(t, wire.Record{Voters: three}, "")
 	g.Admit(&raft.Message{From: 1, Term: 1, Body: &raft.RequestVote{LastIndex: 9, LastTerm: 1}})
 	waited := g.waiting()
@@ -186,5 +186,32 @@ func TestARemovedServerWithDataPreventsAClusterWithOtherVoters(t *testing.T) {
 	g.Meet(3, 1, &wire.Record{Voters: three, HasData: true, Members: two})
 	if g.Meet(1, 1, &wire.Record{Voters: two}); !slices.Equal(g.View().Holders, []raft.NodeID{3}) {
 		t.Errorf("it waits for %v, want S3", g.View().Holders)
+	}
+}
+
+func TestAnEmptyCandidateOfAGroupGetsNoVoteBeforeItsRecordArrives(t *testing.T) {
+	additional := func(s *Start, _ *raft.Status) { s.Additional = true }
+	g := openGate(t, wire.Record{Voters: three}, "", additional)
+	vote := &raft.Message{From: 1, Term: 1, Body: &raft.RequestVote{}}
+	if g.Admit(vote) != Drop {
+		t.Error("the request was admitted without a record")
+	}
+	g.Meet(1, 1, &wire.Record{Voters: three})
+	if g.Admit(vote) != Deliver {
+		t.Error("the request was not admitted after the record")
+	}
+}
+
+func TestOnlyARestartedHolderCanAnnounceThatItIsEmpty(t *testing.T) {
+	empty := wire.Record{Voters: three}
+	g := openGate(t, empty, "")
+	g.Meet(1, 1, &wire.Record{Voters: three, HasData: true, Members: one})
+	g.Meet(1, 1, &empty)
+	if !g.waiting() {
+		t.Error("a stale record has ended the wait")
+	}
+	g.Meet(1, 2, &empty)
+	if g.waiting() {
+		t.Error("it still waits after the holder has restarted without data")
 	}
 }

@@ -37,7 +37,7 @@ func (g *Gate) NextSave() *File {
 		return nil
 	}
 	d.dirty = false
-	if !bytes.Equal(g.file.Encode(), d.saved.Encode()) || d.saved.blocksDowngrade {
+	if !bytes.Equal(g.file.Encode(), d.saved.Encode()) {
 		d.saving = new(g.file)
 	}
 	return d.saving

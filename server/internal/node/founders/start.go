@@ -43,7 +43,6 @@ func (s *Start) HasData() bool { return s.Image.Base.Index > 0 || len(s.Image.En
 // destroy the data.
 func (s *Start) Open() (g *Gate, warnings []string, err error) {
 	f := s.File // rule 1
-	f.blocksDowngrade = false
 	if warnings, err = s.resolveMachine(&f); err != nil {
 		return nil, nil, err
 	}

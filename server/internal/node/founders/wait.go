@@ -25,9 +25,9 @@ func (g *Gate) waiting() bool { return len(g.file.Holders) > 0 }
 // outlives the loss of that peer's disk.
 func (g *Gate) awaitMembersOf(peer raft.NodeID, record *wire.Record) {
 	members := record.Members
-	// Release 0.7 announces no members. A removed server omits itself, but its data still counts if
-	// this server would otherwise found a cluster with other voters.
-	if len(members) == 0 || mismatch.VotersDiffer(&g.view.Record, record) {
+	// A removed server omits itself, but its data still counts if this server would otherwise found
+	// a cluster with other voters.
+	if mismatch.VotersDiffer(&g.view.Record, record) {
 		members = union(members, []raft.NodeID{peer})
 	}
 	for _, id := range members {
