@@ -88,7 +88,7 @@ func twoClustersText(a, b *Server) string {
 		"UUID, and it has run release 0.6, then release 0.7 has recorded a wrong list. In that "+
 		"case, stop the server whose list differs from the cluster's original --peers, move the "+
 		"file 'founders' out of its data directory (for an additional group, out of "+
-		"groups/NAME), and start it with a release after 0.7. It keeps its data. In any other "+
+		"groups/NAME), and start it again. It keeps its data. In any other "+
 		"case, their logs cannot be merged: decide which data to keep, and %s",
 		a.ID, humanize.List(a.Voters), b.ID, humanize.List(b.Voters),
 		RejoinAdvice("each of the other servers"))
@@ -117,7 +117,7 @@ func MachineSetting(name string) string {
 }
 
 // waitingAdvice says what happens to an empty server whose initial voters differ from those of a
-// cluster. members are that cluster's current members, or nil if they are unknown.
+// cluster. members are that cluster's current members.
 func waitingAdvice(id raft.NodeID, members []raft.NodeID) string {
 	if slices.Contains(members, id) {
 		return fmt.Sprintf("%v is a member, and will take the cluster's initial voters and its "+

@@ -52,9 +52,6 @@ func compareNewcomer(s *survey.Survey, id raft.NodeID, address string,
 	}
 	ours := mismatch.Server{ID: s.Reporter, Record: recordOf(s.Record, s.Machine)}
 	theirs := mismatch.Server{ID: id, Record: recordOf(newcomer.Record, newcomer.Machine)}
-	if s.Record == nil || newcomer.Record == nil { // an older server reports only this name
-		ours.Machine, theirs.Machine = s.Machine, newcomer.Machine
-	}
 	ours.HasData = true
 	if m := mismatch.Compare(ours, theirs); m != nil && m.Refused {
 		return fmt.Errorf("nothing was changed: %s", m.Text)
@@ -69,7 +66,7 @@ func compareNewcomer(s *survey.Survey, id raft.NodeID, address string,
 	return nil
 }
 
-// recordOf returns a server's record, or what is known of it if the server has reported none.
+// recordOf returns the record in a status. 'raftarium run' reports only the machine.
 func recordOf(reported *wire.Record, machine string) wire.Record {
 	if reported == nil {
 		return wire.Record{Machine: machine}

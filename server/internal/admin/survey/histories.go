@@ -115,6 +115,10 @@ func isConfirmedLeader(m *wire.Metadata, all []wire.Metadata) bool {
 // checkAgainstLeader compares a confirmed leader's status with an earlier status of any server.
 func checkAgainstLeader(leader, other *wire.Metadata) error {
 	l, o := ownStatus(leader), ownStatus(other)
+	if l.ConfigIndex == nil || o.ConfigIndex == nil {
+		return nil // the status is not that of one running server
+	}
+
 	voters, otherVoters := leader.Configuration.Voters, other.Configuration.Voters
 	head := fmt.Sprintf("%v leads a quorum of the voters %s in term %d, but %v", l.ID,
 		humanize.List(voters), l.Term, o.ID)
@@ -128,29 +132,20 @@ func checkAgainstLeader(leader, other *wire.Metadata) error {
 	case o.CommitIndex > l.LastIndex:
 		return twoHistories("%s, with the voters %s, has committed index %d, which %v lacks",
 			head, humanize.List(otherVoters), o.CommitIndex, l.ID)
-	case !follows && common >= max(1, configIndex(l), configIndex(o)) &&
+	case !follows && common >= max(1, *l.ConfigIndex, *o.ConfigIndex) &&
 		!slices.Equal(voters, otherVoters):
 		return twoHistories("%s has committed the voters %s as of index %d", head,
 			humanize.List(otherVoters), common)
-	case o.LastIndex > l.LastIndex && max(o.LastTerm, 1) == l.Term && o.Term == l.Term:
-		// Release 0.8 does not report LastTerm, but in term 1 it can only be 1.
+	case o.LastIndex > l.LastIndex && o.LastTerm == l.Term && o.Term == l.Term:
 		return twoHistories("%s has index %d from that term, which %v lacks", head, o.LastIndex,
 			l.ID)
-	case !follows && configIndex(l) == 0 && o.ConfigIndex != nil && *o.ConfigIndex > 0 &&
+	case !follows && *l.ConfigIndex == 0 && *o.ConfigIndex > 0 &&
 		slices.ContainsFunc(otherVoters, isNew):
 		// A server becomes a voter only after its addition as a learner has been committed.
 		return twoHistories("%s has the voters %s, whose addition %v lacks", head,
 			humanize.List(otherVoters), l.ID)
 	}
 	return nil
-}
-
-// configIndex returns an index from which a server's configuration is known to be in force.
-func configIndex(n *wire.NodeStatus) raft.Index {
-	if n.ConfigIndex == nil {
-		return n.LastIndex
-	}
-	return *n.ConfigIndex
 }
 
 func twoHistories(format string, a ...any) error {

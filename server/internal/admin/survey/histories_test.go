@@ -16,11 +16,13 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// statusOf returns the status of a server of release 0.7 that has committed its whole log.
+// statusOf returns the status of a server that has committed its whole log, of which the last entry
+// is its configuration.
 func statusOf(id, leader raft.NodeID, term raft.Term, commit raft.Index, voters ...raft.NodeID) wire.Metadata {
 	m := wire.Metadata{ID: id, Cluster: "c", Term: term, Configuration: wire.Configuration{Voters: voters},
 		Nodes: []wire.NodeStatus{{ID: id, Role: "follower", Term: term, Alive: true,
-			CommitIndex: commit, LastApplied: commit, LastIndex: commit}}}
+			CommitIndex: commit, LastApplied: commit, LastIndex: commit, LastTerm: term,
+			ConfigIndex: &commit}}}
 	if leader != 0 {
 		m.Leader = &leader
 	}
@@ -45,7 +47,7 @@ func TestOnlyEvidenceOfTwoHistoriesFails(t *testing.T) {
 	doubtful := statusOf(3, 1, 2, 9, 1, 2, 3)
 	doubtful.Nodes[0].Doubtful = true
 	changing := configuredAt(21, statusOf(1, 0, 3, 20, 1, 2))
-	changing.Nodes[0].LastIndex = 21
+	changing.Nodes[0].LastIndex, changing.Nodes[0].LastTerm = 21, 2
 	joint := statusOf(1, 1, 2, 5, 1)
 	joint.Configuration.Outgoing = []raft.NodeID{1, 2, 3}
 	for name, c := range map[string]struct {
@@ -66,7 +68,6 @@ func TestOnlyEvidenceOfTwoHistoriesFails(t *testing.T) {
 		"deposed in a joint change": {all{joint, s2, s3}, ""},
 		"deposed, wiped follower":   {all{statusOf(1, 1, 2, 9, 1, 2, 3), s2, doubtful}, ""},
 		"removed":                   {all{configuredAt(22, statusOf(1, 1, 4, 50, 1)), s3}, ""},
-		"removed by release 0.7":    {all{statusOf(1, 1, 4, 50, 1), s3}, ""},
 		"empty":                     {all{configuredAt(0, statusOf(1, 1, 1, 5, 1)), statusOf(2, 0, 0, 0, 2)}, ""},
 		"follows with other peers":  {all{statusOf(1, 2, 3, 20, 1, 2), s2, s3}, ""},
 		"uncommitted change":        {all{changing, s2, s3}, ""},

@@ -65,8 +65,13 @@ func (s *Service) statusOf(ctx context.Context, id raft.NodeID,
 
 	var m wire.Metadata
 	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponse))
-	if err != nil || json.Unmarshal(body, &m) != nil || m.ID != id || len(m.Nodes) != 1 ||
-		m.Cluster != catalog.ID(s.Node.Peers.Self.Cluster, group).String() {
+	if err != nil || json.Unmarshal(body, &m) != nil {
+		return nil, false
+	}
+
+	isFromPeer := m.ID == id && m.Cluster == catalog.ID(s.Node.Peers.Self.Cluster, group).String()
+	isComplete := len(m.Nodes) == 1 && m.Nodes[0].ConfigIndex != nil
+	if !isFromPeer || !isComplete {
 		return nil, false
 	}
 	return &m, false

@@ -6,7 +6,7 @@
 // the servers are asked for their status. A configuration is current if it is committed, and is the
 // latest one in the logs of a majority of its voters. A later configuration cannot have been
 // committed before they were asked, because its quorum would have included one of them. This needs
-// no leader, and every release reports its status.
+// no leader.
 package groupsync
 
 import (
@@ -20,7 +20,7 @@ import (
 // Report is one server's response to a request for its status in one group.
 type Report struct {
 	ID      raft.NodeID
-	Status  *wire.Metadata // nil if there is none; otherwise it has exactly one node
+	Status  *wire.Metadata // nil if there is none; otherwise it has one node, with a ConfigIndex
 	Lacks   bool           // the server has responded that it does not run the group
 	Catalog bool           // servers start the group from the catalog, and not from their settings
 }
@@ -45,7 +45,7 @@ func Current(poll Poll, own *wire.Configuration, others []raft.NodeID) *wire.Con
 	var current *wire.Configuration
 	for _, r := range reports {
 		// Skip a bootstrap configuration (index 0), which cannot be newer than own.
-		if r.Status == nil || configIndex(&r.Status.Nodes[0]) == 0 ||
+		if r.Status == nil || *r.Status.Nodes[0].ConfigIndex == 0 ||
 			!confirm(reports, &r.Status.Configuration) {
 			continue
 		}
@@ -85,17 +85,9 @@ func confirm(reports []Report, config *wire.Configuration) bool {
 		}
 	}
 	agreeing = slices.DeleteFunc(agreeing, func(n *wire.NodeStatus) bool {
-		return n.LastIndex == 0 || configIndex(n) > commit
+		return n.LastIndex == 0 || *n.ConfigIndex > commit
 	})
 	return commit > 0 && len(config.Outgoing) == 0 && 2*len(agreeing) > len(config.Voters)
-}
-
-// configIndex returns an upper bound for the index of a server's latest configuration.
-func configIndex(n *wire.NodeStatus) raft.Index {
-	if n.ConfigIndex == nil { // release 0.7 or earlier
-		return n.LastIndex
-	}
-	return *n.ConfigIndex
 }
 
 // MayNeedChange reports whether this server leads an additional group whose members may differ from

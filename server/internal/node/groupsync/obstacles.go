@@ -110,7 +110,7 @@ func (r *Report) checkCopy(group string, leader *wire.Metadata) error {
 			group, r.ID)
 	}
 	n, leading := &r.Status.Nodes[0], &leader.Nodes[0]
-	if n.Doubtful || n.LastIndex < min(configIndex(leading), leading.CommitIndex) {
+	if n.Doubtful || n.LastIndex < min(*leading.ConfigIndex, leading.CommitIndex) {
 		return fmt.Errorf("%v has not caught up in the group %s: it has %d of %d entries", r.ID,
 			group, n.LastIndex, max(n.LastIndex, leading.LastIndex))
 	}
