@@ -99,9 +99,7 @@ func TestRandomSequencesKeepTheProperties(t *testing.T) {
 func TestEachOfTheseRulesAvoidsARemedyOrAnExclusion(t *testing.T) {
 	for rule, text := range map[int]string{
 		1:  "grown 0: stop S3, wipe S1, start S1 list=founders, power-cut S1",
-		13: "one 0: start S2 list=three, start S3 list=three, wipe S1, start S1 list=three",
 		17: "upgraded 0: stop S1, start S2 list=three new, start S3 list=three new",
-		19: "one 0: start S2 list=three new, start S3 list=three new, isolate S1, add-group",
 		22: "two 154730: remove S1, wipe S1, snapshot S2, start S1 list=founders, add-group",
 		23: "one 0: add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1, list-group S2",
 		24: "one 0: start S2 list=founders, replace S1 S2, wipe S1, start S3 list=founders, replace S2 S3, wipe S2, add-group",

@@ -46,8 +46,8 @@ var Starts = []*Start{
 	{Name: "moved", Founders: 1, Setup: ParseMoves(startOne +
 		", add-group, write, omit-group S2, start S2 list=founders, replace S1 S2, stop S1" +
 		", upgrade-from-0.8")},
-	{Name: "previous", Founders: 1, Catalog: true,
-		Setup: ParseMoves(startOne + ", add-group, write, start S2 list=founders, upgrade-from-0.8")},
+	{Name: "previous", Founders: 1, Catalog: true, Setup: ParseMoves(startOne +
+		", add-group, write, start S2 list=founders, upgrade-from-0.8")},
 	{Name: "init", Founders: 3, Catalog: true, Markers: true},
 	{Name: "init-three", Founders: 3, Catalog: true, Markers: true,
 		Setup: ParseMoves(startThree + ", add-group")},

@@ -61,8 +61,7 @@
 //	28  empty        the marker shows that it has had data   does not campaign, and votes only for
 //	                                                         candidates with data
 //
-// The tests of opsearch fail if any one of these rules is removed, except for 4, 8, 9, 10, 14, 15
-// and 27. The tests of this package cover those.
+// If any one of these rules is removed, a test of this package or of opsearch fails.
 //
 // A wait has no timeout, because an unreachable holder may still have the data. If the holders are
 // gone for good, an operator ends it as View.Mismatches says. Unknown initial voters match any

@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Package opsearch tests most rules. These tests cover what its moves cannot cause.
+// These tests cover the rules whose removal package opsearch does not detect.
 
 var one, three = []raft.NodeID{1}, []raft.NodeID{1, 2, 3}
 
@@ -213,5 +213,37 @@ func TestOnlyARestartedHolderCanAnnounceThatItIsEmpty(t *testing.T) {
 	g.Meet(1, 2, &empty)
 	if g.waiting() {
 		t.Error("it still waits after the holder has restarted without data")
+	}
+}
+
+func TestTheVotersOfAnEmptyWaitingServerAreUnconfirmed(t *testing.T) {
+	g := openGate(t, wire.Record{Voters: three, Machine: "kv"}, "S1\nconfigured:1,2,3\nholders:1\nkv\n")
+	if f := Parse(save(g), ""); !f.Unconfirmed || !slices.Equal(f.Voters, three) {
+		t.Errorf("the file is %+v", f)
+	}
+}
+
+func TestAVoteInTheTermOfTheLastEntryEndsAWait(t *testing.T) {
+	const text = "S1\nS2\nS3\nconfigured:1,2,3\nholders:1\nkv\n"
+	for vote, wantWaiting := range map[raft.NodeID]bool{0: true, 1: false} {
+		g := openGate(t, wire.Record{Voters: three, Machine: "kv", HasData: true}, text,
+			func(_ *Start, st *raft.Status) { st.Vote, st.Saved = vote, st.Last.Index })
+		if g.waiting() != wantWaiting {
+			t.Errorf("with the vote %d, waiting is %v", vote, g.waiting())
+		}
+	}
+}
+
+func TestAnEmptyGroupCampaignsOnlyIfTheFirstGroupHasALeader(t *testing.T) {
+	additional := func(s *Start, _ *raft.Status) { s.Additional = true }
+	g := openGate(t, wire.Record{Voters: three}, "", additional)
+	first := wire.Record{Voters: three, HasData: true, AllGroups: true}
+	g.FollowFirst(&View{Record: first})
+	if g.order.kind != raft.InputSuspend {
+		t.Errorf("without a leader, the order is %v", g.order)
+	}
+	g.FollowFirst(&View{Record: first, currentVoters: three})
+	if g.order.kind != raft.InputJoin {
+		t.Errorf("with a leader, the order is %v", g.order)
 	}
 }
