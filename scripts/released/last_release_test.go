@@ -6,6 +6,8 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
+	"strings"
 	"sync"
 	"testing"
 
@@ -55,4 +57,18 @@ func releasedFile(t *testing.T, path string) string {
 		t.Fatalf("reading %s of release %s: %v", path, lastVersion, err)
 	}
 	return string(text)
+}
+
+// releasedSources returns the paths of the Go files, other than tests, in a directory of the last
+// release.
+func releasedSources(t *testing.T, dir string) []string {
+	t.Helper()
+	testenv.History(t, lastCommit)
+	out, err := exec.Command("git", "ls-tree", "--full-tree", "--name-only", lastCommit, dir+"/").Output()
+	if err != nil {
+		t.Fatalf("listing %s of release %s: %v", dir, lastVersion, err)
+	}
+	return slices.DeleteFunc(strings.Fields(string(out)), func(file string) bool {
+		return !strings.HasSuffix(file, ".go") || strings.HasSuffix(file, "_test.go")
+	})
 }
