@@ -2,7 +2,9 @@ package released
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
+	"os"
 	"path/filepath"
 	"reflect"
 	"strings"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/wire"
@@ -178,16 +181,7 @@ func TestInventoryOfRelease09IsRemembered(t *testing.T) {
 
 func TestPositionOfRelease09Resumes(t *testing.T) {
 	dir := filepath.Join(unpack(t, "0.9"), "database")
-	f, err := store.OpenFile(filepath.Join(dir, "1"),
-		store.Identity{Cluster: uuid.MustParse(clusterID), Node: 1}, store.OS())
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer f.Close()
-	im, err := f.Load()
-	if err != nil {
-		t.Fatal(err)
-	}
+	im := loadStore(t, filepath.Join(dir, "1"), 1)
 	position := machine.Position(readFile(t, filepath.Join(dir, "position")))
 	if at, reason := host.CheckPosition(position, clusterID, &im); at.Index != 4 || reason != "" {
 		t.Errorf("got index %d and the reason %q, want to resume at index 4", at.Index, reason)
@@ -220,4 +214,40 @@ func TestDirectoriesThatRelease012RestoredOpenWhole(t *testing.T) {
 	c.flags = []string{"--cluster", "2617b3a1-4980-48f3-b362-6bbfcae641ea"}
 	c.startAll(currentBinary)
 	c.hasBackupOfRelease012()
+}
+
+func TestTornWriteOfRelease012KeepsItsCause(t *testing.T) {
+	t.Parallel()
+	dir := filepath.Join(unpack(t, "0.12"), "torn")
+	// With this file, the store would detect the copy, which is a worse loss than the torn write.
+	if err := os.Remove(filepath.Join(dir, "3", "origin")); err != nil {
+		t.Fatal(err)
+	}
+
+	im := loadStore(t, filepath.Join(dir, "3"), 3)
+	if !im.Doubtful || im.Forgot || len(im.Entries) != 4 {
+		t.Errorf("S3 has %d entries, Doubtful %v and Forgot %v, want 4 entries and only Doubtful",
+			len(im.Entries), im.Doubtful, im.Forgot)
+	}
+
+	c := newCluster(t, dir, 3, 3)
+	c.startAll(currentBinary)
+	if got := c.do(3, "GET", "/v1/kv/last", ""); got != "written" {
+		t.Errorf("the key of the torn write is %q at S3, want written", got)
+	}
+}
+
+// loadStore returns the contents of the file store in a server's data directory.
+func loadStore(t *testing.T, dir string, id raft.NodeID) raft.Image {
+	t.Helper()
+	f, err := store.OpenFile(dir, store.Identity{Cluster: uuid.MustParse(clusterID), Node: id},
+		store.OS())
+	if err != nil {
+		t.Fatal(err)
+	}
+	im, err := f.Load()
+	if err := errors.Join(err, f.Close()); err != nil {
+		t.Fatal(err)
+	}
+	return im
 }

@@ -1,8 +1,19 @@
-// Package released tests compatibility with earlier releases: data that they stored opens without
-// loss, their links and recordings show the same run, and servers of neighbouring versions work in
-// one cluster. The tests run the raftarium binary as users do. Those that run a released binary
-// build it from the git history, and are skipped without it. With -short, only the latest release
-// is built; the samples and the API of every release are still tested.
+// Package released tests the three guarantees of docs/compatibility.md:
+//
+//   - What any release has stored opens without loss, and its links show the same run.
+//   - A cluster of the last release upgrades and downgrades one server at a time, under writes.
+//   - The Go programs in the last release's manual build and run in a module of their own, and so
+//     do the tests that its 'export --as gotest' writes. The other names that the manual shows
+//     still exist: testdata/names lists routes, headers, JSON fields, metrics and the web UI's API,
+//     and testdata/programs uses the Go names that occur only in the manual's text.
+//
+// Any other name may be added, changed or removed.
+//
+// The tests run the raftarium binary as users do. They take the last release's source from the git
+// history, and are skipped without it. No older release is built. With -short, they open all
+// samples and check all names, but run only some of the upgrades, and none of the programs.
+//
+// # Samples
 //
 // FORMATS.md lists the release and the commit that introduced each format.
 //
@@ -61,16 +72,21 @@
 //     disk, and shared.raftrace and shared.ndjson are its recording. The recording symptoms has
 //     slow writes, a lost quorum, busy connections, a deleted log, and a gap where the recorder
 //     reconnected. symptoms.json and deleted.json are statuses from that run. The recording etcd
-//     has a NOSPACE alarm and a killed member. The files past and alive are in
-//     server/internal/events/historyfile/testdata, and a hello is in
-//     server/internal/transport/peers/testdata.
+//     has a NOSPACE alarm and a killed member. The recording controlled is from 'raftarium attach
+//     --allow-control', and starts while the link between S2 and S3 is cut. torn/1 to torn/3 are a
+//     cluster whose S3 has recovered from a torn write of the key last, and has not caught up yet.
+//     The files past and alive are in server/internal/events/historyfile/testdata, and a hello is
+//     in server/internal/transport/peers/testdata.
 //
 // # Adding a release
 //
-//  1. Add the version and its commit to releases_test.go, and a case to upgrade_test.go.
-//  2. Save its exported API as testdata/VERSION.api.gz; api_test.go has the command. Empty the
-//     table wireAdditions there.
-//  3. Run the released binary to write a recording and a sample of each new format. Save them as
-//     testdata/VERSION.tar.gz, describe them above, and add a test that opens them.
-//  4. In FORMATS.md, add the release and name it in the rows marked "unreleased".
+//  1. Set its version and commit in last_release_test.go.
+//  2. Run the released binary to write a recording and a sample of each new format. Save them as
+//     testdata/VERSION.tar.gz, describe them above, add the version to samples_test.go, and add a
+//     test that opens them.
+//  3. In FORMATS.md, add the release and name it in the rows marked "unreleased".
+//  4. Add the new programs of its manual to programs_test.go, and remove the upgrade steps that the
+//     tests apply there. Add the manual's new names to testdata/names and testdata/programs.
+//  5. Record its commands and flags:
+//     go test ./server/cmd/raftarium -run TestCommandsFlagsAndStatusesStay -args -rewrite
 package released

@@ -168,6 +168,32 @@ func TestEtcdRecordingOfRelease012HasItsConditions(t *testing.T) {
 	}
 }
 
+func TestControlledRecordingOfRelease012StartsWithItsCuts(t *testing.T) {
+	sample := filepath.Join(unpack(t, "0.12"), "controlled")
+	const undecided = 4 // the recording starts in the middle of the run
+	readRecording(t, sample, undecided)
+
+	r, err := ndjson.NewReader(strings.NewReader(readFile(t, sample+".ndjson")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	if caps := r.Header().Caps; caps&trace.Controlled == 0 {
+		t.Errorf("the header's capabilities %v lack Controlled", caps)
+	}
+
+	var links []trace.LinkState
+	for _, ev := range recordedEvents(t, sample+".ndjson") {
+		if frame, ok := ev.Body.(trace.KeyFrame); ok {
+			links = append(links, frame.State.Links...)
+		}
+	}
+	cut := trace.Link{Cut: true}
+	want := []trace.LinkState{{From: 2, To: 3, Link: cut}, {From: 3, To: 2, Link: cut}}
+	if !slices.Equal(links, want) {
+		t.Errorf("the key frames have the links %+v, want %+v", links, want)
+	}
+}
+
 // readRecording checks both formats of the recording at path, which has no extension. status is
 // the expected exit status of 'raftarium check'.
 func readRecording(t *testing.T, path string, status int) {
