@@ -79,7 +79,7 @@ var suites = map[string]func(*plan) error{
 		}), p.addOtherModules())
 	},
 	"released": func(p *plan) error {
-		// With -short, the tests open all samples, but run only a part of the upgrades and programs.
+		// With -short, the tests run only some upgrades, and only compile the manual's examples.
 		p.summary.fullCommand, p.flags = "make check PARTS=upgrades", []string{"-short", "-run=."}
 		return p.addMainModule(isReleased)
 	},
