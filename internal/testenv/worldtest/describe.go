@@ -61,8 +61,9 @@ func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
 	} else {
 		d.WriteString("       ")
 	}
-	d.WriteString(column("log ", world.LogText(&n.Log), 20) + column(" commit ", digits(n.Commit), 4) +
-		column(" applied ", digits(n.Applied), 4) + column(" saved ", digits(n.SavedLast.Index), 4))
+	d.WriteString(column("log ", world.LogText(&n.Log), 20) +
+		column(" commit ", digits(n.Commit), 4) + column(" applied ", digits(n.Applied), 4) +
+		column(" saved ", digits(n.SavedLast.Index), 4))
 	if n.Snapshot.Index > 0 {
 		d.WriteString(fmt.Sprintf(" snapshot %d", n.Snapshot.Index))
 	}
