@@ -6,6 +6,7 @@ import (
 	"compress/gzip"
 	"crypto/sha256"
 	"encoding/hex"
+	"fmt"
 	"io"
 	"io/fs"
 	"mime"
@@ -63,7 +64,8 @@ type handler struct {
 
 // file is what is known of one file; made when it is first asked for.
 type file struct {
-	body      []byte
+	// body returns the content. It decompresses a program on the first call, if that is necessary.
+	body      func() ([]byte, error)
 	hash      string
 	immutable bool
 }
@@ -160,6 +162,18 @@ func (h *handler) file(name string) *file {
 	if !fs.ValidPath(name) {
 		return nil
 	}
+	f := h.read(name)
+	if f == nil {
+		f = h.compressedProgram(name)
+	}
+	if f != nil {
+		h.known[name] = f
+	}
+	return f
+}
+
+// read returns a file with its content, or nil if there is none.
+func (h *handler) read(name string) *file {
 	body, err := fs.ReadFile(h.files, name)
 	if err != nil && isStoredCompressed(name) {
 		body, err = readGzip(h.files, name+".gz")
@@ -167,10 +181,25 @@ func (h *handler) file(name string) *file {
 	if err != nil {
 		return nil
 	}
-	f := &file{body: body, hash: Hash(body)}
+	f := &file{body: func() ([]byte, error) { return body, nil }, hash: Hash(body)}
 	f.immutable = strings.Contains(path.Base(name), "-"+f.hash+".")
-	h.known[name] = f
 	return f
+}
+
+// compressedProgram returns a WebAssembly program of which a release build has kept only the
+// compressed copies, or nil if there is none. The hash is taken from the name, so the program is
+// decompressed only for a client that accepts none of the copies.
+func (h *handler) compressedProgram(name string) *file {
+	stem, isProgram := strings.CutSuffix(name, ".wasm")
+	_, hash, _ := strings.CutLast(stem, "-")
+	if !isProgram || len(hash) != HashDigits {
+		return nil
+	}
+	if _, err := fs.Stat(h.files, name+".gz"); err != nil {
+		return nil
+	}
+	body := sync.OnceValues(func() ([]byte, error) { return readGzip(h.files, name+".gz") })
+	return &file{body: body, hash: hash, immutable: true}
 }
 
 // isStoredCompressed reports whether a file is a page of Ask, of which the build writes only a gzip
@@ -198,6 +227,23 @@ func Hash(body []byte) string {
 }
 
 func (h *handler) send(w http.ResponseWriter, r *http.Request, name string, f *file) {
+	chosen, encoding := f, ""
+	for _, e := range encodings {
+		if !accepts(r.Header.Get("Accept-Encoding"), e.name) {
+			continue
+		}
+		if packed := h.packed(name, f.hash, e.suffix); packed != nil {
+			chosen, encoding = packed, e.name
+			break
+		}
+	}
+	body, err := chosen.body()
+	if err != nil {
+		http.Error(w, fmt.Sprintf("could not decompress %s.gz: %v; build the web UI again",
+			name, err), http.StatusInternalServerError)
+		return
+	}
+
 	head := w.Header()
 	head.Set("Content-Type", mediaType(name))
 	head.Add("Vary", "Accept-Encoding")
@@ -205,16 +251,10 @@ func (h *handler) send(w http.ResponseWriter, r *http.Request, name string, f *f
 	if f.immutable {
 		head.Set("Cache-Control", "public, max-age=31536000, immutable")
 	}
-	body, tag := f.body, f.hash
-	for _, e := range encodings {
-		if !accepts(r.Header.Get("Accept-Encoding"), e.name) {
-			continue
-		}
-		if packed := h.packed(name, f.hash, e.suffix); packed != nil {
-			body, tag = packed.body, f.hash+"-"+e.name
-			head.Set("Content-Encoding", e.name)
-			break
-		}
+	tag := f.hash
+	if encoding != "" {
+		head.Set("Content-Encoding", encoding)
+		tag += "-" + encoding
 	}
 	head.Set("ETag", strconv.Quote(tag))
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))

@@ -15,7 +15,8 @@ import (
 var files embed.FS
 
 // Files gives the page's files as they are embedded, for those who serve them in another way.
-// The pages in dist/ask are compressed, as index.html.gz.
+// The pages in dist/ask are compressed, as index.html.gz. After 'make page', the WebAssembly
+// programs in dist are there only as NAME.wasm.br and NAME.wasm.gz.
 func Files() fs.FS { return files }
 
 // Built reports whether the page's programs are there.

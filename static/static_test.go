@@ -5,10 +5,13 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io/fs"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"path"
+	"reflect"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"testing/fstest"
@@ -87,6 +90,71 @@ func TestFilesHaveTheirTypesEncodingsAndLives(t *testing.T) {
 		if head.Get("Content-Security-Policy") != policy {
 			t.Errorf("%s: no content security policy", c.path)
 		}
+	}
+}
+
+// After a release build, every client must get the response that it would get if the uncompressed
+// program were there.
+func TestAProgramIsServedFromItsCompressedCopies(t *testing.T) {
+	wasm := bytes.Repeat([]byte("\x00asm, a program. "), 20)
+	name := "dist/kit-" + Hash(wasm) + ".wasm"
+	var packed bytes.Buffer
+	packer := gzip.NewWriter(&packed)
+	_, _ = packer.Write(wasm)
+	_ = packer.Close()
+	released := fstest.MapFS{name + ".gz": {Data: packed.Bytes()}, name + ".br": {Data: []byte("brotli")}}
+	complete := maps.Clone(released)
+	complete[name] = &fstest.MapFile{Data: wasm}
+
+	tag := strconv.Quote(Hash(wasm))
+	for _, c := range []struct {
+		method string
+		header http.Header
+		code   int
+		body   string
+	}{
+		{"GET", http.Header{}, 200, string(wasm)},
+		{"GET", http.Header{"Accept-Encoding": {"identity"}}, 200, string(wasm)},
+		{"GET", http.Header{"Accept-Encoding": {"gzip, deflate"}}, 200, packed.String()},
+		{"GET", http.Header{"Accept-Encoding": {"gzip, deflate, br, zstd"}}, 200, "brotli"},
+		{"GET", http.Header{"Range": {"bytes=1-3"}}, 206, "asm"},
+		{"GET", http.Header{"Range": {"bytes=1-3"}, "If-Range": {tag}}, 206, "asm"},
+		{"GET", http.Header{"Range": {"bytes=1-3"}, "Accept-Encoding": {"br"}}, 206, "rot"},
+		{"GET", http.Header{"If-None-Match": {tag}}, 304, ""},
+		{"GET", http.Header{"If-None-Match": {tag}, "Accept-Encoding": {"br"}}, 200, "brotli"},
+		{"HEAD", http.Header{}, 200, ""},
+		{"HEAD", http.Header{"Accept-Encoding": {"gzip"}}, 200, ""},
+	} {
+		serve := func(files fs.FS) *httptest.ResponseRecorder {
+			r := httptest.NewRequest(c.method, "/"+name, nil)
+			r.Header = c.header
+			w := httptest.NewRecorder()
+			newHandler(files).ServeHTTP(w, r)
+			return w
+		}
+		got, want := serve(released), serve(complete)
+		if got.Code != c.code || got.Body.String() != c.body {
+			t.Errorf("%s with %v: %d %q, want %d %q", c.method, c.header, got.Code, got.Body, c.code, c.body)
+		}
+		if !reflect.DeepEqual(got.Header(), want.Header()) {
+			t.Errorf("%s with %v: the header is %v, want %v", c.method, c.header, got.Header(), want.Header())
+		}
+	}
+}
+
+// Decompressing would delay the first load. The damaged copy shows whether the handler tries.
+func TestAProgramIsDecompressedOnlyForAClientThatNeedsIt(t *testing.T) {
+	const name = "dist/kit-0123456789abcdef.wasm"
+	h := newHandler(fstest.MapFS{name + ".gz": {Data: []byte("damaged")}})
+	if w := get(h, "/"+name, "gzip"); w.Code != http.StatusOK {
+		t.Errorf("with gzip, the status is %d, want 200", w.Code)
+	}
+	w := get(h, "/"+name, "")
+	if w.Code != http.StatusInternalServerError || w.Header().Get("Cache-Control") != "" {
+		t.Errorf("without gzip, the response is %d %v, want an uncached 500", w.Code, w.Header())
+	}
+	if w := get(h, "/dist/lab-0123456789abcdef.wasm", "gzip"); w.Code != http.StatusNotFound {
+		t.Errorf("for a missing program, the status is %d, want 404", w.Code)
 	}
 }
 

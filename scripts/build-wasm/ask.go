@@ -77,9 +77,17 @@ func isStoredPage(name string) bool { return strings.HasSuffix(name, ".html.gz")
 
 // readUnpacked reads a file, and decompresses it if it is a page of Ask.
 func readUnpacked(name string) ([]byte, error) {
+	if isStoredPage(name) {
+		return readGzip(name)
+	}
+	return os.ReadFile(name)
+}
+
+// readGzip returns the decompressed content of a gzip file.
+func readGzip(name string) ([]byte, error) {
 	body, err := os.ReadFile(name)
-	if err != nil || !isStoredPage(name) {
-		return body, err
+	if err != nil {
+		return nil, err
 	}
 	r, err := gzip.NewReader(bytes.NewReader(body))
 	if err != nil {

@@ -6,6 +6,8 @@
 //	go run ./scripts/build-wasm -site DIR  and writes the page into DIR, for a static web host
 //	go run ./scripts/build-wasm -keep COMMIT  keeps what plays the links of an earlier version
 //
+// With -release, static/dist keeps only the compressed copies of the programs.
+//
 // If npm works, the build includes the CodeMirror editor (editor.go). -site fails without it.
 //
 // Each program's name carries the hash of its content, and manifest.json names both, so that
@@ -151,6 +153,9 @@ func run(o options) error {
 	if err := os.MkdirAll(dist, 0o755); err != nil {
 		return err
 	}
+	if err := restoreUncompressed(dist); err != nil {
+		return err
+	}
 	steps, err := readStamps(dist)
 	if err != nil {
 		return err
@@ -217,10 +222,17 @@ func ship(o options) error {
 		}
 	}
 
-	if o.site == "" {
-		return nil
+	if o.site != "" {
+		if err := writeSite(o); err != nil {
+			return err
+		}
 	}
-	return writeSite(o)
+
+	// This comes last, because a site needs the uncompressed programs too.
+	if o.release {
+		return removeUncompressed(filepath.Join(o.root, "static", "dist"))
+	}
+	return nil
 }
 
 // small leaves inlining to the runtime, to arithmetic and to our own code, where it is worth its

@@ -14,6 +14,7 @@ import (
 
 	"github.com/andybalholm/brotli"
 
+	"github.com/raftarium/raftarium/internal/atomicfile"
 	"github.com/raftarium/raftarium/internal/inuse"
 )
 
@@ -74,6 +75,44 @@ func pack(root, cache string) (downloadSizes, error) {
 		return err
 	})
 	return sizes, err
+}
+
+// compressedPrograms returns the paths of the programs in dist that have a gzip copy, without the
+// suffix of that copy.
+func compressedPrograms(dist string) []string {
+	names, _ := fs.Glob(os.DirFS(dist), "*.wasm.gz") // the pattern is valid
+	for i, name := range names {
+		names[i] = filepath.Join(dist, strings.TrimSuffix(name, ".gz"))
+	}
+	return names
+}
+
+// removeUncompressed removes the programs that have compressed copies, so that the server binary
+// does not embed them. Package static serves them from the copies.
+func removeUncompressed(dist string) error {
+	for _, program := range compressedPrograms(dist) {
+		if err := inuse.Remove(program); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// restoreUncompressed undoes removeUncompressed, because the steps of a build read the programs.
+func restoreUncompressed(dist string) error {
+	for _, program := range compressedPrograms(dist) {
+		if _, err := os.Stat(program); err == nil {
+			continue
+		}
+		body, err := readGzip(program + ".gz")
+		if err != nil {
+			return fmt.Errorf("restoring %s: %w; run 'make clean'", program, err)
+		}
+		if err := atomicfile.Replace(program, body, 0o644, nil); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // walkPage calls visit for each compressible file of the page, with its path relative to static.

@@ -5,8 +5,10 @@ import (
 	"compress/gzip"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -67,6 +69,35 @@ func TestCopiesUnpackToWhatTheyAreCopiesOf(t *testing.T) {
 	}
 	if names, _ := os.ReadDir(packed); len(names) != 2 {
 		t.Errorf("%d copies, want those of the style alone", len(names))
+	}
+}
+
+func TestAReleaseKeepsOnlyTheCompressedPrograms(t *testing.T) {
+	program := strings.Repeat("a program ", 100)
+	root := page(t, map[string]string{"dist/stage-1.wasm": program, "dist/film-1.wasm": "too small"})
+	dist := filepath.Join(root, "static", "dist")
+	checkPrograms := func(want ...string) {
+		t.Helper()
+		if got, _ := fs.Glob(os.DirFS(dist), "*.wasm*"); !slices.Equal(got, want) {
+			t.Fatalf("dist has %q, want %q", got, want)
+		}
+	}
+	if err := ship(options{root: root, cache: t.TempDir(), release: true}); err != nil {
+		t.Fatal(err)
+	}
+	checkPrograms("film-1.wasm", "stage-1.wasm.br", "stage-1.wasm.gz")
+
+	// A later build without -release gets the program back.
+	if err := restoreUncompressed(dist); err != nil {
+		t.Fatal(err)
+	}
+	m := Manifest{Stage: Program{File: "stage-1.wasm"}, Film: Program{File: "film-1.wasm"}}
+	if err := sweep(dist, m, false); err != nil {
+		t.Fatal(err)
+	}
+	checkPrograms("film-1.wasm", "stage-1.wasm")
+	if got := read(t, dist, "stage-1.wasm"); string(got) != program {
+		t.Errorf("the restored program is %q", got)
 	}
 }
 

@@ -4,6 +4,9 @@ import (
 	"bufio"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httputil"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -74,6 +77,16 @@ func served(t *testing.T) *aquarium {
 		t.Fatal(err)
 	}
 	return a
+}
+
+// pageProxy returns a handler that forwards requests to the server of served.
+func pageProxy(t *testing.T) http.Handler {
+	t.Helper()
+	target, err := url.Parse(served(t).url)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return httputil.NewSingleHostReverseProxy(target)
 }
 
 func beside(t testing.TB) {

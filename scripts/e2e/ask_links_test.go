@@ -4,8 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"strings"
 	"sync"
 	"testing"
@@ -21,11 +19,7 @@ const askLinksSample = `{
 
 // servedWithSampleLinks serves the page below /raft/. WebAssembly files wait until release is called.
 func servedWithSampleLinks(t *testing.T) (address string, release func()) {
-	target, err := url.Parse(served(t).url)
-	if err != nil {
-		t.Fatal(err)
-	}
-	proxy, released := httputil.NewSingleHostReverseProxy(target), make(chan struct{})
+	proxy, released := pageProxy(t), make(chan struct{})
 	site := httptest.NewServer(http.StripPrefix("/raft", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/dist/ask-links.json" {
 			fmt.Fprint(w, askLinksSample)

@@ -12,8 +12,7 @@ import (
 // serveCounted serves the page and counts its requests for the etcd engine's WebAssembly module.
 func serveCounted(t *testing.T) (*aquarium, *atomic.Int32) {
 	t.Helper()
-	beside(t)
-	page, count := http.FileServer(http.Dir("../../static")), &atomic.Int32{}
+	page, count := pageProxy(t), &atomic.Int32{}
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.HasPrefix(r.URL.Path, "/dist/etcd-") {
 			count.Add(1)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"bufio"
+	"bytes"
 	"debug/buildinfo"
 	"encoding/json"
 	"io"
@@ -49,6 +50,7 @@ func TestMakeReleaseBuildsAWorkingProgram(t *testing.T) {
 		t.Errorf("colour is %q, want blue", got)
 	}
 	checkWebUI(t, url)
+	checkSize(t, program, url)
 }
 
 // copyCheckout commits the checkout's files, including uncommitted changes, to a new repository,
@@ -158,21 +160,60 @@ func checkWebUI(t *testing.T, url string) {
 		t.Errorf("the first page has no stage:\n%s", page)
 	}
 
-	type entry struct {
-		File  string
-		Bytes int
+	for _, e := range manifestEntries(t, url) {
+		if got := len(download(t, url+"/dist/"+e.File)); got != e.Bytes {
+			t.Errorf("%s has %d bytes, want %d", e.File, got, e.Bytes)
+		}
 	}
-	var m struct{ Stage, Engine, Kit, Film, Etcd, QuickJS, Lab, Script, Diagrams, CodeMirror entry }
+}
+
+// manifestEntry is a file in the manifest of the web UI.
+type manifestEntry struct {
+	File  string
+	Bytes int
+}
+
+// manifestEntries returns the files in the manifest that url serves.
+func manifestEntries(t *testing.T, url string) []manifestEntry {
+	t.Helper()
+	var m struct {
+		Stage, Engine, Kit, Film, Etcd, QuickJS, Lab, Script, Diagrams, CodeMirror manifestEntry
+	}
 	if err := json.Unmarshal(download(t, url+"/dist/manifest.json"), &m); err != nil {
 		t.Fatal(err)
 	}
-	for _, e := range []entry{m.Stage, m.Engine, m.Kit, m.Film, m.Etcd, m.QuickJS, m.Lab, m.Script,
-		m.Diagrams, m.CodeMirror} {
+	entries := []manifestEntry{m.Stage, m.Engine, m.Kit, m.Film, m.Etcd, m.QuickJS, m.Lab, m.Script,
+		m.Diagrams, m.CodeMirror}
+	for _, e := range entries {
 		if e.File == "" {
 			t.Fatalf("the manifest lacks a file: %+v", m)
 		}
-		if got := len(download(t, url+"/dist/"+e.File)); got != e.Bytes {
-			t.Errorf("%s has %d bytes, want %d", e.File, got, e.Bytes)
+	}
+	return entries
+}
+
+// maxProgramBytes limits the size of the released program for Linux.
+const maxProgramBytes = 90_000_000
+
+// checkSize checks that the program, which serves url, is small enough and holds no uncompressed
+// copy of a WebAssembly file.
+func checkSize(t *testing.T, program, url string) {
+	t.Helper()
+	binary, err := os.ReadFile(program)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Logf("the program has %d bytes", len(binary))
+	if len(binary) >= maxProgramBytes {
+		t.Errorf("the program has %d bytes, want less than %d", len(binary), maxProgramBytes)
+	}
+
+	for _, e := range manifestEntries(t, url) {
+		if filepath.Ext(e.File) != ".wasm" {
+			continue
+		}
+		if bytes.Contains(binary, download(t, url+"/dist/"+e.File)) {
+			t.Errorf("the program holds an uncompressed copy of %s", e.File)
 		}
 	}
 }
