@@ -57,7 +57,7 @@ function feed(frame) {
 	try {
 		if (!frame.idle) engine.take(frame);
 		else if (engine.reportIdle) engine.reportIdle();
-		else postMessage(frame); // an engine of an earlier version
+		else postMessage(frame); // the film encoder has no reportIdle
 	} catch (error) {
 		died(error);
 	}

@@ -7,8 +7,7 @@
 // Which build a visitor sees hangs on the page that is kept, not on the worker that serves it: any
 // worker serves any build. So a new one need not push out the old one, which goes wrong if the page
 // asks for something just then: Chromium wakes the old one again, lets the new one wait for minutes,
-// and a reload meanwhile may never be answered. It takes over when no page is open, or to reload a
-// page of release 0.4 that cannot start (strandedPages).
+// and a reload meanwhile may never be answered. It takes over when no page is open.
 //
 // optional holds groups of files that not everybody needs: "lab" for /?build, and one for each language.
 // A group is cached only after the visitor has used it, and from then on with every new build.
@@ -22,11 +21,10 @@ const OURS = `raftarium ${self.registration.scope} `; // other pages of this hos
 const mine = OURS + build;
 const PAGE = OURS + "page"; // where the page of the newest build lies that is kept whole
 const OUTDATED = self.registration.scope + "outdated"; // in PAGE, if the host has another page
-const UPDATES_ITSELF = "raftarium updates itself"; // the lock of site-update.js
 const held = key => "raftarium build " + key;
 
 self.addEventListener("install", e => {
-	e.waitUntil(build ? install() : withdraw());
+	e.waitUntil(build ? keep() : withdraw());
 });
 
 self.addEventListener("activate", e => e.waitUntil(build ? begin() : retire()));
@@ -50,11 +48,6 @@ self.addEventListener("message", e => {
 		e.waitUntil(self.navigator.locks.request(held(build), { mode: "shared" }, cacheOptional));
 	}
 });
-
-async function install() {
-	await keep();
-	if ((await strandedPages()).length > 0) self.skipWaiting(); // only the active worker may reload them
-}
 
 /** keep fetches the whole build, and only then its page takes the place of the one before; if a file
  * is missing there is no new build. It holds the lock that an open page holds, so nobody sweeps it. */
@@ -103,7 +96,6 @@ async function got(url, cache) {
 async function begin() {
 	await self.clients.claim();
 	await sweep();
-	for (const client of await strandedPages()) reload(client);
 }
 
 function reload(client) {
@@ -111,33 +103,6 @@ function reload(client) {
 	const url = new URL(client.url);
 	if (url.hash) url.search += ";";
 	client.navigate(url).catch(() => {});
-}
-
-/** strandedPages returns the open pages that cannot start and cannot update themselves, because they
- * are from release 0.4 or earlier. */
-async function strandedPages() {
-	// A lock does not identify its page, because its clientId can differ from the ID of the Client.
-	const locks = (await self.navigator.locks.query()).held.map(lock => lock.name);
-	if (locks.includes(UPDATES_ITSELF)) return [];
-	const builds = locks.filter(name => name.startsWith(held(""))).map(name => name.slice(held("").length));
-	const stranded = [];
-	for (const client of await self.clients.matchAll({ type: "window", includeUncontrolled: true })) {
-		const lacking = builds.filter(old => old !== build).map(old => lacksProgram(client.url, old).catch(() => false));
-		if ((await Promise.all(lacking)).includes(true)) stranded.push(client);
-	}
-	return stranded;
-}
-
-/** lacksProgram reports whether an address needs a program that is neither cached nor on the host. */
-async function lacksProgram(address, itsBuild) {
-	const { scope } = self.registration, query = new URL(address).searchParams;
-	const program = query.has("build") ? "lab" : query.get("engine");
-	if (!program || !address.startsWith(scope)) return false;
-	const dist = `${scope}${itsBuild}/dist/`;
-	const manifest = await (await part(dist + "manifest.json")).json();
-	const response = await part(new Request(dist + manifest[program].file, { cache: "force-cache" }));
-	await response.body?.cancel();
-	return !response.ok;
 }
 
 /** sweep lets go of older builds, but of those that a page which is open consists of. In this order

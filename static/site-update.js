@@ -34,25 +34,10 @@
 		}
 	};
 
-	// Waits until the service worker no longer serves this page. The worker of release 0.4 does not
-	// mark its page as outdated, and serves it until a new worker has cached the whole new build.
-	const awaitServiceWorker = async () => {
-		if (navigator.serviceWorker?.controller?.scriptURL !== scope + "service-worker.js") return;
-		const options = { cacheName: `raftarium ${scope} page` };
-		if (await caches.match(scope + "outdated", options)) return;
-		const registration = await navigator.serviceWorker.ready;
-		await registration.update();
-		while (registration.installing) {
-			const worker = registration.installing;
-			await new Promise(done => worker.addEventListener("statechange", done, { once: true }));
-		}
-	};
-
 	const update = async () => {
 		const build = await buildOf(await fetch(scope + "index.html",
 			{ cache: "no-store", signal: AbortSignal.timeout(CHECK_TIMEOUT_MILLIS) }));
 		if (!build || build === ownBuild) return;
-		await awaitServiceWorker().catch(() => {});
 		// A listener cancels this event if a reload would lose the visitor's work.
 		if (!dispatchEvent(new Event("beforesiteupdate", { cancelable: true })) || !allowReload(build)) return;
 		location.reload();
@@ -72,7 +57,7 @@
 		if (target instanceof HTMLScriptElement || target instanceof HTMLLinkElement) raftariumUpdate();
 	}, true);
 	for (const type of ["pointerdown", "keydown"]) addEventListener(type, () => { hadInput = true; }, true);
-	// service-worker.js reloads no page while this lock is held.
+	// After a downgrade, the service worker of release 0.12 may reload a page that lacks this lock.
 	navigator.locks?.request("raftarium updates itself", { mode: "shared" }, () => new Promise(() => {}))
 		.catch(() => {});
 }

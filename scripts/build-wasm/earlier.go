@@ -97,9 +97,12 @@ func checkOut(root, commit, to string) error {
 // build treats them as already built.
 func buildKit(tree, dist string) error {
 	var m Manifest
-	m.Stage.File, m.Engine.File, m.Film.File = "stage-0.wasm", "engine-0.wasm", "film-0.wasm"
-	for _, name := range []string{m.Stage.File, m.Engine.File, m.Film.File} {
-		if err := putFile(filepath.Join(dist, name), nil); err != nil {
+	for i, p := range m.all() {
+		if p == &m.Kit {
+			continue
+		}
+		p.File = programs[i].name + "-0.wasm"
+		if err := putFile(filepath.Join(dist, p.File), nil); err != nil {
 			return err
 		}
 	}

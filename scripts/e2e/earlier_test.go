@@ -19,11 +19,11 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 )
 
-// firstRelease is the commit of release 0.1, whose sim.Version is 4.
-const firstRelease = "aa2e095f984d5d19c85125181560987aabdf0c6e"
+// lastRelease is the commit of release 0.12, whose sim.Version is 4.
+const lastRelease = "7cd2dae633f9f5d7ca6ee34d8d3b9892f92d0246"
 
 // earlierPage serves the page as if sim.Version were already 5. For links of version 4 it serves
-// the engine that 'build-wasm -keep' builds from release 0.1.
+// the engine that 'build-wasm -keep' builds from the last release.
 type earlierPage struct {
 	url string
 
@@ -35,21 +35,20 @@ type earlierPage struct {
 
 func serveEarlier(t *testing.T) *earlierPage {
 	t.Helper()
-	testenv.History(t, firstRelease)
-	beside(t)
+	testenv.History(t, lastRelease)
+	page := pageProxy(t)
 	git, err := exec.Command("git", "rev-parse", "--absolute-git-dir").Output()
 	if err != nil {
 		t.Fatal(err)
 	}
 	root := t.TempDir()
-	keep := exec.Command("go", "run", "./scripts/build-wasm", "-root", root, "-keep", firstRelease)
+	keep := exec.Command("go", "run", "./scripts/build-wasm", "-root", root, "-keep", lastRelease)
 	keep.Dir = "../.."
 	keep.Env = append(os.Environ(), "GIT_DIR="+strings.TrimSpace(string(git)))
 	if out, err := keep.CombinedOutput(); err != nil {
-		t.Fatalf("keeping the engine of release 0.1: %v\n%s", err, out)
+		t.Fatalf("keeping the engine of the last release: %v\n%s", err, out)
 	}
 	p := &earlierPage{rules: 5, earlier: []int{4}}
-	page := http.FileServer(http.Dir("../../static"))
 	kept := http.FileServer(http.Dir(filepath.Join(root, "static")))
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		p.mu.Lock()
@@ -175,9 +174,6 @@ func TestLinksArePlayedByTheEngineThatMadeThem(t *testing.T) {
 // branchInEarlierVersion seeks back in a run of an earlier simulation version, and issues a command there.
 func branchInEarlierVersion(t *testing.T, b *browser) {
 	b.standAt(7_000_000)
-	if why := b.ask(`{type: "disk", node: 1, damage: "empty"}`); !strings.Contains(why, "damage 4") {
-		t.Errorf("an engine that does not know the damage says %q", why)
-	}
 	id := 0
 	for _, n := range b.state().Nodes {
 		if n.Alive {

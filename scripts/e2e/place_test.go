@@ -280,32 +280,6 @@ func TestAPlaceThatCannotBeRestoredSaysSo(t *testing.T) {
 	v.quiet()
 }
 
-// placesOfRelease010 has what release 0.10 saved for an address, and what must be shown for it.
-var placesOfRelease010 = []struct{ query, place, check string }{
-	{"?nodes=3&seed=5", `{"uri": "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first", "playing": false, "branched": false,
-		"link": "sim:?nodes=3&seed=5&store=file&machine=kv&scenario=first&at=700000"}`,
-		`raftarium.state().time === 700000`},
-	{"?scenario=figure8", `{"uri": LESSON, "name": "figure8", "at": 250000, "branched": false}`,
-		`raftarium.state().time === 250000 && /^step [2-9]/.test(document.querySelector("course-card .count")?.textContent)`},
-	{"?logs=1/1/1", `{"uri": "sim:?nodes=3", "intent": {"type": "position", "text": "a: 1 2\nb: 1\nc: 1"}, "branched": false}`,
-		`document.querySelector("position-card textarea")?.value === "a: 1 2\nb: 1\nc: 1"`},
-}
-
-func TestThePlacesOfRelease010AreRead(t *testing.T) {
-	a := served(t)
-	b := visit(t, a, "?scenario=figure8")
-	lesson := eval[string](b, `import("./page/page.js").then(({ page }) => JSON.stringify(page.uri))`)
-	for i, c := range placesOfRelease010 {
-		b.run(chromedp.Navigate(a.url + "/?lessons"))
-		eval[any](b, `history.replaceState({ entry: %d }, "", "/" + %q);
-			sessionStorage.setItem("raftarium.watched.%[1]d", JSON.stringify({ href: location.href, place: %[3]s }))`,
-			i+1, c.query, strings.Replace(c.place, "LESSON", lesson, 1))
-		b.run(chromedp.Reload())
-		b.waitForLoaded("the place at "+c.query+" is restored", c.check)
-	}
-	b.quiet()
-}
-
 // testdata/places-0.11.json has the records that release 0.11 wrote to sessionStorage.
 func TestThePlacesOfRelease011AreRead(t *testing.T) {
 	text, err := os.ReadFile("testdata/places-0.11.json")

@@ -27,7 +27,6 @@ type pagesHost struct {
 	pageLoads  atomic.Int64
 	stalePage  atomic.Bool // navigations get the page of the first deployment
 	noWorker   atomic.Bool // service-worker.js is unavailable
-	noUpdate   atomic.Bool // the page lacks site-update.js, as in release 0.4
 }
 
 func newPagesHost(t *testing.T) *pagesHost {
@@ -64,9 +63,6 @@ func (h *pagesHost) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if err != nil || name == "service-worker.js" && h.noWorker.Load() {
 		http.NotFound(w, r)
 		return
-	}
-	if h.noUpdate.Load() {
-		body = regexp.MustCompile(`(?s)<script>.*?</script>`).ReplaceAll(body, nil)
 	}
 	body = bytes.ReplaceAll(body, []byte(h.original), []byte(build))
 	http.ServeContent(w, r, name, time.Time{}, bytes.NewReader(body))
@@ -145,18 +141,6 @@ func cacheSite(t *testing.T, h *pagesHost) *browser {
 	b.start(siteModule + `("features/offline/offline.js").then(m => m.keep())`)
 	b.waitFor("the site is cached", `navigator.serviceWorker.controller`)
 	return b
-}
-
-func TestACachedPageIsReloadedIfItCannotUpdateItself(t *testing.T) {
-	h := newPagesHost(t)
-	h.noUpdate.Store(true)
-	b := cacheSite(t, h)
-	h.noUpdate.Store(false)
-	h.deployment.Add(1)
-	address := h.url("?build=heartbeats#here")
-	b.run(chromedp.Navigate(address))
-	b.awaitAcrossReloads("the new service worker reloads the page at its address", fmt.Sprintf(
-		`document.documentElement.dataset.site === %q && location.href === %q`, h.build(), address))
 }
 
 func TestACachedPageIsUpdatedTwiceWithItsWork(t *testing.T) {

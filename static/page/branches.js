@@ -15,7 +15,7 @@ async function linkOf(branch) {
 
 /**
  * noteLink asks the stage for the link of the branch that is shown. The engine reports links itself,
- * but it does not know which branch was chosen, and engines of earlier versions report none.
+ * but it does not know which branch was chosen.
  */
 export async function noteLink() {
 	const { uri } = page, before = reported(uri);

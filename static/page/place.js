@@ -56,14 +56,6 @@ export function currentPlace() {
 	return { ...place, ...mode.toPlace() };
 }
 
-/** upgraded converts a place that release 0.10 has saved. @param {any} place @returns {Place | null} */
-function upgraded(place) {
-	if (!place || "frame" in place) return place;
-	const lesson = place.branched?.lesson ?? place.left ?? (place.name && { name: place.name });
-	return { ...place, frame: page.mode.frame, link: place.link ?? (place.name || place.lost ? place.uri : undefined),
-		mode: lesson ? { type: "lesson", uri: place.uri, ...lesson } : place.intent };
-}
-
 /**
  * openPlace shows the place of the current history entry, or else what its URL names.
  * @param {boolean} [loading] is set for the first call, once the stage runs
@@ -71,7 +63,7 @@ function upgraded(place) {
  */
 export function openPlace(loading = false) {
 	started ||= loading;
-	const place = upgraded(savedPlace()), query = new URLSearchParams(location.search);
+	const place = savedPlace(), query = new URLSearchParams(location.search);
 	const reopensFirstMode = !loading && REOPENING_FRAMES.includes(modes.first.frame) && query.has(modes.first.frame);
 	return whileOpening(async signal => {
 		if (!loading && !reopensFirstMode && !canShow(place)) return reload();

@@ -78,7 +78,7 @@ test("an exhibit that is a lesson and its twin stay in the museum", () => {
 
 test("a staged exhibit takes its bug's place in the list, and the bug's name still opens the old run", () => {
 	const steps = [{ at: 1, text: "One." }, { at: 2, text: "Two." }, { at: 3, text: "Three." }];
-	const all = [{ name: "a", uri: "" }, { name: "b", uri: "sim:?old&bug=b" }, { name: "c", uri: "" },
+	const all = [{ name: "a", uri: "", steps }, { name: "b", uri: "sim:?old&bug=b", steps }, { name: "c", uri: "", steps },
 		{ name: "staged", stages: "b", uri: "sim:?new&bug=b", steps, right: { at: 4, text: "Safe." } }];
 	assert.deepEqual(otherExhibits(all).map(x => x.name), ["a", "c"]);
 	assert.equal(exhibitNamed(all, "a").next, "c");

@@ -528,12 +528,6 @@ test("what may be done to the members says what follows, and why not", () => {
 	assert.equal(find(seen({ voters: [1, 2] }, node(1, "leader"), lost), 2, "wipe").text, "Replace S2");
 });
 
-test("a page that was loaded before an update takes no modules at new places", async t => {
-	globalThis.raftarium = {}; // it has its own
-	t.after(() => { delete globalThis.raftarium; });
-	await assert.rejects(import("./text/html.js?new"), /earlier build/);
-});
-
 test("--allow-origin is not suggested for a cluster that was connected and has stopped", t => {
 	t.mock.timers.enable({ apis: ["setTimeout"] });
 	globalThis.WebSocket = FakeSocket;

@@ -2,10 +2,6 @@
 
 import { hasMarks, unmarked } from "./opaque.js";
 
-// A page that was loaded before an update has these modules already, at their places of that time. It
-// would work with both; now it tells its visitor to reload it (on-demand.js).
-if (globalThis.raftarium) throw new Error("this page is of an earlier build");
-
 const entities = { "&": "&amp;", "<": "&lt;", ">": "&gt;", '"': "&quot;", "'": "&#39;" };
 
 /** escaped returns a text as it stands in markup. */

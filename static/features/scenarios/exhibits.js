@@ -25,7 +25,7 @@ export function exhibitNamed(all, name, library = []) {
 	const bug = right ? name.slice(0, -FIXED_SUFFIX.length) : name;
 	const place = all.findIndex(x => x.name === bug);
 	if (place < 0) return undefined;
-	const { room, title, risk, rule, section, origin, source, seen, scenario, layout, uri, at, text } = all[place];
+	const { room, title, risk, rule, section, origin, source, seen, scenario, layout, uri } = all[place];
 	const { stages, hidden, check, promise } = all[place];
 	const route = stages ? frontRoom(all) : otherExhibits(all);
 	const neighbours = route.filter(x => stages || x.room === room);
@@ -39,8 +39,7 @@ export function exhibitNamed(all, name, library = []) {
 		const twin = right ? bug : lesson?.twin && name + FIXED_SUFFIX;
 		return tour && { ...tour, ...shared, ...(!right && { ...about, section }), twin };
 	}
-	// Exhibits from release 0.1 have no heading, steps or rule.
-	const { heading = title, wrong = title, steps = [{ at: 0, text: "" }, { at, text }] } = all[place];
+	const { heading, wrong, steps } = all[place];
 	const [first, last] = steps;
 	const base = { ...shared, title: heading, lesson: wrong, section, layout, hidden };
 	if (!right) {
@@ -48,10 +47,10 @@ export function exhibitNamed(all, name, library = []) {
 			steps: stages ? steps : [{ ...first, text: `${title} ${first.text}`.trim() }, last] };
 	}
 	// Embeds and films show only the captions, so append the rule to each caption.
-	const withRule = (/** @type {string} */ caption) => `${caption} ${rule ?? ""}`.trim();
+	const withRule = (/** @type {string} */ caption) => `${caption} ${rule}`;
 	const end = all[place].right
 		?? { at: last.at, hidden: last.hidden, text: withRule("At this moment the bug broke a promise. The right rule prevents that.") };
-	const named = rule && `${end.named ?? ""} on:${stages ?? bug}`.trim();
+	const named = `${end.named ?? ""} on:${stages ?? bug}`.trim();
 	return { ...base, uri: uri.replace(`&bug=${stages ?? bug}`, "") + "&varied=1", twin: bug, steps: [
 		{ ...first, named, text: withRule("This is the same run, with the same faults, but with the right rule.") },
 		{ ...end, named }] };
