@@ -4,12 +4,13 @@ package rundir
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/internal/jsonfile"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
 )
@@ -61,7 +62,9 @@ func ReadSettings(path string, v any) error {
 	if err != nil {
 		return fmt.Errorf("reading the settings of the cluster: %w", err)
 	}
-	if err := jsonfile.Unmarshal(text, v); err != nil {
+	err = jsonv2.Unmarshal(text, v, jsonv2.MatchCaseInsensitiveNames(true),
+		jsontext.AllowDuplicateNames(true))
+	if err != nil {
 		return Damaged(path, err.Error())
 	}
 	return nil
