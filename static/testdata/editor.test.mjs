@@ -64,7 +64,7 @@ test("a section ends before the next one, or before the class's brace", () => {
 
 test("a line keeps its mark only if it is unchanged", () => {
 	const moved = (earlier, current) => [1, 2, 3, 4].map(lineMap(earlier, current));
-	assert.deepEqual(moved("\uFEFFa\r\nb\r\nc", "a\nb\nc"), [1, 2, 3, 0]);
+	assert.deepEqual(moved("a\r\nb\r\nc", "a\nb\nc"), [1, 2, 3, 0]);
 	assert.deepEqual(moved("a\nb\nc", "a\nx\ny\nc"), [1, 0, 4, 0]);
 	assert.deepEqual(moved("a\nb\nc", "b\nc"), [0, 1, 2, 0]);
 });

@@ -19,13 +19,12 @@ const hashOf = payload => "#code=1." + gzipSync(payload).toString("base64url");
 const SAVED_AS = {
 	"UTF-8": text => text,
 	"UTF-8 with a BOM": text => "\uFEFF" + text,
+	"UTF-8 with two BOMs": text => "\uFEFF\uFEFF" + text,
 	"CRLF": text => text.replaceAll("\n", "\r\n"),
 	"CR": text => text.replaceAll("\n", "\r"),
 	"UTF-16LE with a BOM and CRLF": text => utf16("\uFEFF" + text.replaceAll("\n", "\r\n")),
 	"UTF-16BE with a BOM": text => utf16("\uFEFF" + text).swap16(),
 	"a block of Markdown": text => "```js\n" + text + "```\n",
-	"UTF-16LE": utf16,
-	"UTF-16BE": text => utf16(text).swap16(),
 };
 
 for (const [name, save] of Object.entries(SAVED_AS)) {
@@ -45,9 +44,11 @@ test("a wrong file gets a message that names the cause", async () => {
 	const edited = change => JSON.stringify({ ...JSON.parse(EXPORT), ...change });
 	for (const [bytes, cause] of [
 		["", /is empty/], [" \r\n", /is empty/],
-		["PK\x03\x04", /archive/], [gzipSync(CODE), /archive/], ["{\\rtf1 x}", /formatted document/],
-		["<!doctype html>", /web page/], ["\x89PNG\r\n\0\0", /not a text file/],
-		[Buffer.from("/\0\0\0/\0\0\0"), /UTF-32/],
+		["PK\x03\x04\x14\0", /plain \.js/], [gzipSync(CODE), /plain \.js/], ["{\\rtf1 x}", /formatted document/],
+		["<!doctype html>", /web page/], ["\x89PNG\r\n\0\0", /not UTF-8 text/],
+		[Buffer.from("/\0\0\0/\0\0\0"), /save it as UTF-8/], [utf16(CODE), /save it as UTF-8/],
+		[Buffer.from("\xef\xbb\xbf// raftarium api 1\n// Größe", "latin1"), /Line 2 .* UTF-8/],
+		[utf16("\uFEFF// raftarium api 1\n// \uD83E"), /Line 2 .* UTF-8/],
 		[Buffer.from("// raftarium api 1\n\n// Größe", "latin1"), /Line 3 .* UTF-8/],
 		["package raft", /first line must be/], ["// raftarium api 2\n", /later version/],
 		[CODE + " ".repeat(65536), /64 KiB/], [edited({ code: { votes: "x".repeat(65537) } }), /64 KiB/],

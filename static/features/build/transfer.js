@@ -47,6 +47,7 @@ export async function importFile(file) {
 	const text = decodeFile(name, new Uint8Array(bytes)).replace(MARKDOWN_FENCE, "$1");
 	const start = text.trimStart();
 	if (start === "") throw new Error(`“${name}” is empty, or a folder.`);
+	if (start.startsWith("{\\rtf")) throw new Error(`“${name}” is a formatted document. Save it as plain text.`);
 	if (start.startsWith("{") || (EXPORT_MARKER.test(text) && !MARKER.test(start))) {
 		return { contents: readExport(name, text.slice(text.indexOf("{")).trimEnd()) };
 	}

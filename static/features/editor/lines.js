@@ -4,8 +4,8 @@ const HEADING = /^\s*\/\/\s*level\s+(\d+)\s*:/i;
 
 /** @typedef {{level: number, first: number, last: number}} Section lines count from 1 */
 
-/** normalized returns a text as the editor holds it: without a BOM, and with "\n" between lines. @param {string} text */
-export const normalized = text => text.replace(/^\uFEFF/, "").replace(/\r\n?/g, "\n");
+/** normalized returns a text as the editor holds it: with "\n" between lines. @param {string} text */
+export const normalized = text => text.replace(/\r\n?/g, "\n");
 
 /**
  * sectionsOf returns the sections of a file in order. A section starts with a comment such as

@@ -27,10 +27,10 @@ const LANGUAGES = [
 ];
 
 /**
- * normalized returns a file's text without a byte order mark, and with "\n" as its only line ending.
+ * normalized returns a file's text with "\n" as its only line ending.
  * @param {string} file @param {string} text
  */
-const normalized = (file, text) => text.replace(/^\uFEFF/, "")
+const normalized = (file, text) => text
 	.replace(/\.go$/i.test(file) ? /\r\n/g : /\r\n?/g, "\n") // Go does not end a line at a lone CR
 	.replace(/\n$/, "");
 
