@@ -94,7 +94,7 @@ func hasAnchor(text, anchor string) bool {
 }
 
 func TestLinksAreAdjustedToTheRelease(t *testing.T) {
-	shipped := map[string]string{"docs/a.md": "a.md", "docs/pictures/p.png": "pictures/p.png",
+	shipped := map[string]string{"docs/lab.md": "lab.md", "docs/pictures/p.png": "pictures/p.png",
 		"CHANGELOG.md": "CHANGELOG.md", "scripts/deploy": "deploy"}
 	for text, want := range map[string]string{
 		"[the\nchanges](../CHANGELOG.md#new)": "[the\nchanges](CHANGELOG.md#new)",
@@ -106,7 +106,7 @@ func TestLinksAreAdjustedToTheRelease(t *testing.T) {
 		"[the rules](../STYLE.md#go)":         "the rules (`STYLE.md` in the source code)",
 		"[`store/doc.go`](../store/doc.go)":   "`store/doc.go` (in the source code)",
 	} {
-		if got := relink("docs/a.md", text, shipped); got != want {
+		if got := relink("docs/lab.md", text, shipped); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}
 	}
