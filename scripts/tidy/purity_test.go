@@ -39,6 +39,12 @@ func TestPurity(t *testing.T) {
 				imp == "github.com/anishathalye/porcupine" {
 				continue
 			}
+			// These two packages only convert bytes, and link neither os nor time.
+			isTextDecoder := under(imp, "golang.org/x/text/encoding/unicode",
+				"golang.org/x/text/transform")
+			if p.name() == "raft/textfile" && isTextDecoder {
+				continue
+			}
 			if !strings.HasPrefix(imp, module) && !under(imp, pure...) {
 				t.Errorf("%s may not import %s: raft/, internal/explain and the packages that they "+
 					"link use no clock, goroutine, randomness, disk or network", p.name(), imp)
