@@ -24,7 +24,7 @@ var phraseSources = []string{"raft/world", "raft/check", "raft/check/told", "raf
 // notOnThePage lists files, and the starts of single texts, that need no translation.
 var notOnThePage = []string{
 	// For the terminal and for tests.
-	"raft/world/describe.go", "raft/check/liveness.go", "viz/internal/momenttest/",
+	"raft/check/liveness.go", "viz/internal/momenttest/",
 	// Mermaid text is always in English.
 	"internal/explain/mermaid/",
 	// Errors and keywords for the authors of answers. The pages of Ask have their own test.
