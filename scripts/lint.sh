@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Lints the files that were added after release 0.1: Go with staticcheck and
-# scripts/internal/readability, JavaScript with ESLint and the TypeScript compiler, which checks its
-# JSDoc types, and Python with ruff and mypy. actionlint checks the GitHub workflows.
+# Lints the files that were added after release 0.1: Go with staticcheck, the analyzers of go fix
+# and scripts/internal/readability, JavaScript with ESLint and the TypeScript compiler, which checks
+# its JSDoc types, and Python with ruff and mypy. actionlint checks the GitHub workflows.
 # Findings in older files are ignored, but a linter that does not finish fails the script.
 # prerequisites.sh installs ruff, mypy and actionlint.
 # This script downloads the other linters, at the versions below, into the user's cache directory.
@@ -12,6 +12,9 @@ cd -P "$(dirname "$0")/.."
 base=aa2e095f984d5d19c85125181560987aabdf0c6e
 moved=ce079340d2cc4252e78dfb421e7b1881a6dd193e
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
+# stringsbuilder makes the code for short strings longer. inline has to analyze every dependency,
+# and staticcheck already reports calls of deprecated functions.
+fix_flags="-stringsbuilder=false -inline=false"
 npm=(eslint@10.17.0 @eslint/js@10.0.1 globals@17.16.0 typescript@7.1.2 @types/node@26.6.13)
 PATH=$PWD/bin/tools/bin:$PATH
 
@@ -87,6 +90,8 @@ lint_built() { # files
 	files=$(built "$1")
 	[ -n "$files" ] || return 0
 	run_filtered "staticcheck in $PWD" "$files" "$tools/staticcheck" $(directories "$files")
+	# go vet prints the findings of go fix, which would otherwise also change the older files.
+	run_filtered "go fix in $PWD" "$files" go vet -vettool="$fix" $fix_flags $(directories "$files")
 }
 
 # lint_module lints files of the module in the current directory: for this machine, and for
@@ -101,13 +106,14 @@ lint_module() { # files
 }
 
 lint_go() {
-	local files root own
+	local files root own fix
 	# The programs in testdata contain deliberate bugs, and import packages that only the lab
 	# provides.
 	files=$(added '*.go' | grep -v /testdata/)
 	go run ./scripts/internal/readability $(grep -v '_test\.go$' <<<"$files")
 
 	GOBIN=$tools go install "$staticcheck"
+	fix=$(go tool -n fix)
 	# The longest path comes first, so that a file is assigned to the innermost module.
 	for root in $(git ls-files '*/go.mod' | sed 's|go\.mod$||' | LC_ALL=C sort -r) ""; do
 		own=$(sed -n "s|^$root||p" <<<"$files")

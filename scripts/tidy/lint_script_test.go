@@ -42,6 +42,7 @@ esac
 case $1 in
 install) ;;
 run) exec "${2##*/}" ;;
+vet) exec fix ;;
 *) exec "$REAL_GO" "$@" ;;
 esac
 `,
@@ -49,6 +50,7 @@ esac
 	"bin/tools/bin/npm":  "#!/bin/sh\n",
 
 	"bin/tools/bin/readability":                     fakeLinter,
+	"bin/tools/bin/fix":                             fakeLinter,
 	"cache/raftarium/lint/staticcheck":              fakeLinter,
 	"cache/raftarium/lint/node_modules/.bin/eslint": fakeLinter,
 	"cache/raftarium/lint/node_modules/.bin/tsc":    fakeLinter,
@@ -79,6 +81,10 @@ func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
 		{"staticcheck", "137", old, false},
 		{"staticcheckjs", "1", "b/new.go:1:1: unused (U1000)", false},
 		{"staticcheckjs", "2", "panic: nil map", false},
+		{"fix", "1", "a/old.go:1:1: errors.As can be simplified", true},
+		{"fix", "1", "a/new.go:1:1: errors.As can be simplified", false},
+		{"fix", "1", "vet: a/old.go:1:1: undefined: x", false},
+		{"fixjs", "1", "b/new.go:1:1: errors.As can be simplified", false},
 		{"readability", "0", "", true},
 		{"readability", "1", "a/new.go:1:1: side effect", false},
 		{"eslint", "2", "Cannot find module", false},
@@ -86,9 +92,9 @@ func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
 		{"tsc", "2", "static/new.js(1,1): error TS7006: any", false},
 		{"tsc", "1", "error TS5023: Unknown compiler option", false},
 	} {
-		ran, language := filepath.Join(t.TempDir(), "ran"), "js"
-		if strings.HasPrefix(test.linter, "staticcheck") || test.linter == "readability" {
-			language = "go"
+		ran, language := filepath.Join(t.TempDir(), "ran"), "go"
+		if test.linter == "eslint" || test.linter == "tsc" {
+			language = "js"
 		}
 		cmd := exec.Command(bash, filepath.Join(dir, "scripts/lint.sh"), language)
 		cmd.Env = append(os.Environ(), "XDG_CACHE_HOME="+filepath.Join(dir, "cache"), "GOOS=",
