@@ -14,7 +14,9 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // roundTrip sends several requests in one websocket frame, and returns the responses by request ID.
@@ -153,4 +155,22 @@ func TestLargeValuesPassAPipe(t *testing.T) {
 			t.Errorf("request %d: %d %s", i, a.Status, a.Body)
 		}
 	}
+}
+
+// A follower forwards a large write over HTTP, instead of its multiplexed connection.
+func TestALargeForwardedPutIsAPutInTheLeadersEvents(t *testing.T) {
+	t.Parallel()
+	c := newCluster(t, 2, fixedLeader)
+	leader := c.stream(c.leader())
+	leader.keyFrame()
+
+	conn := c.dial(t.Context(), c.follower(), multiplex.Path)
+	c.roundTrip(conn, command(1, machine.OpPut, "large", strings.Repeat("v", 100<<10)))
+	leader.until("the request", func(it *wire.StreamItem) bool {
+		r, ok := it.Event.Body.(trace.Requested)
+		if ok && (r.Op != "put" || r.Key != "large") {
+			t.Errorf("the leader received %q with the key %.20q", r.Op, r.Key)
+		}
+		return ok
+	})
 }
