@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft/world"
 )
 
-// The capacities of a Ring. Release 0.10 reads no more than ServerCapacity events from a file.
+// The capacities of a Ring.
 const (
 	ServerCapacity  = 250
 	ClusterCapacity = 8 * ServerCapacity

@@ -74,7 +74,7 @@ class IncidentView extends Panel {
 		this.#showStatus(incident(view), epoch);
 		this.#events(this.#element(".past ol"), events, epoch);
 		setText(this.#element(".past .none"), events.length > 0 ? reachText(view)
-			: "The servers reported no events. They may run an older version.");
+			: "The servers reported no events.");
 		this.#servers(view, events.filter(r => r.fault).map(r => epoch + r.at));
 		if (this.#autoScroll) this.#element(".past ol").scrollTop = 1e6;
 	}

@@ -55,8 +55,7 @@ func isRoutine(ev *trace.Event) bool {
 	case trace.Sent, trace.Delivered, trace.Requested, trace.Answered, trace.Saved, trace.Applied:
 		return true
 	case trace.Measured:
-		// A hub of release 0.10 does not take observations from a key frame, so it would keep an
-		// old one if the next were dropped.
+		// Observations are how a server reports the faults that it has noticed.
 		return len(b.Facts) == 0 || b.Facts[0].Name != observation.FactName
 	case trace.Decided:
 		switch b.Note.Kind {
