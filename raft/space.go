@@ -137,7 +137,7 @@ func (n *Node) discardIncoming() {
 		return
 	}
 	if n.incoming.next > 0 {
-		n.save().Chunk = &Chunk{ChunkRef: ChunkRef{Snapshot: n.incoming.snapshot, To: n.cfg.ID}}
+		n.save().Chunk = &Chunk{Snapshot: n.incoming.snapshot, To: n.cfg.ID}
 	}
 	n.incoming = incoming{}
 }

@@ -96,7 +96,7 @@ func TestMultiplexedRequestsAreValidated(t *testing.T) {
 			t.Errorf("instead of %d the answer has %d: %s", id, a.Status, a.Body)
 		}
 	}
-	for _, line := range strings.Split(c.must(c.leader(), "GET", "/metrics", "").body, "\n") {
+	for line := range strings.SplitSeq(c.must(c.leader(), "GET", "/metrics", "").body, "\n") {
 		name, sum, _ := strings.Cut(line, " ")
 		if took, err := strconv.ParseFloat(sum, 64); strings.HasPrefix(name,
 			"raftarium_request_duration_seconds_sum") && (err != nil || took > patience.Seconds()) {

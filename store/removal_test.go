@@ -77,7 +77,7 @@ func TestAFileThatIsOpenIsRemovedLater(t *testing.T) {
 func (l *lab) receiveHalf() {
 	l.Helper()
 	ref := storetest.Ref(raft.Mark{Index: 9, Term: 1}, []byte("ab"))
-	chunk := &raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: ref, Size: 1}, Data: []byte("a")}
+	chunk := &raft.Chunk{Snapshot: ref, Size: 1, Data: []byte("a")}
 	if err := l.file.Write([]raft.Write{{Chunk: chunk}}); err != nil {
 		l.Fatal(err)
 	}

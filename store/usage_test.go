@@ -58,7 +58,7 @@ func TestALeadersSnapshotFreesTheLastSegment(t *testing.T) {
 	data := []byte("the machine")
 	ref := storetest.Ref(raft.Mark{Index: 9, Term: 1, Pos: 200_000}, data)
 	err := f.Write([]raft.Write{{Finish: &raft.FinishedSave{Snapshot: ref},
-		Chunk: &raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: ref, Size: ref.Size}, Data: data}}})
+		Chunk: &raft.Chunk{Snapshot: ref, Size: ref.Size, Data: data}}})
 	if err != nil || disk.Used() > 10_000 {
 		t.Errorf("%d bytes remain: %v", disk.Used(), err)
 	}

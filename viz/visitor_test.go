@@ -195,8 +195,8 @@ func statementsIn(all []status.Statement, v reflect.Value) []status.Statement {
 			all = append(all, s)
 		}
 	case v.Kind() == reflect.Struct:
-		for i := range v.NumField() {
-			all = statementsIn(all, v.Field(i))
+		for _, field := range v.Fields() {
+			all = statementsIn(all, field)
 		}
 	case v.Kind() == reflect.Slice:
 		for i := range v.Len() {

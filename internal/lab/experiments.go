@@ -77,7 +77,7 @@ func (l *Lab) replayWithEnding(ctx context.Context, r Run, id raft.NodeID, at ra
 	r.Actions = slices.DeleteFunc(slices.Clone(r.Actions), func(a sim.Action) bool {
 		return a.At > at
 	})
-	r.Actions = append(r.Actions, sim.Action{Position: trace.Position{At: at}, Command: ending})
+	r.Actions = append(r.Actions, sim.Action{At: at, Command: ending})
 	c, err := l.replayRun(ctx, &r, engine.Config{})
 	if err != nil || c.finding() == nil || c.finding().Server != id {
 		return r, nil

@@ -17,7 +17,7 @@ func TestAStoryTellsOnlyTheFaultsThatMatter(t *testing.T) {
 	var run Run
 	run.Config.Nodes = 5
 	do := func(at raft.Time, c trace.Command) {
-		run.Actions = append(run.Actions, sim.Action{Position: trace.Position{At: at * ms}, Command: c})
+		run.Actions = append(run.Actions, sim.Action{At: at * ms, Command: c})
 	}
 	split := trace.Command{Kind: trace.CommandPartition, Groups: [][]raft.NodeID{{5, 4}, {1, 2, 3}}}
 	heal := trace.Command{Kind: trace.CommandHealAll}

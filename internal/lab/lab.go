@@ -71,7 +71,7 @@ func (l *Lab) newRun(seed uint64, nodes int) Run {
 	cfg.Clients, cfg.Fsync, cfg.SnapshotEvery = 0, 0, 0
 	cfg.OneTry, cfg.Patient = true, 10*l.Timeout
 	cfg.Raft.ElectionMin, cfg.Raft.ElectionMax = l.Timeout, 2*l.Timeout
-	return Run{Case: scenario.Case{Config: cfg}}
+	return Run{Config: cfg}
 }
 
 func (l *Lab) isCourse() bool    { return l.Program.Info().Interface == step.Course }

@@ -43,7 +43,7 @@ func (c *cluster) doThreadCommand(cmd trace.Command) bool {
 	}
 	if applied {
 		c.threadActions = append(c.threadActions, threadAction{after: len(c.Cluster.Actions()),
-			Action: sim.Action{Position: trace.Position{At: c.Now()}, Command: cmd}})
+			At: c.Now(), Command: cmd})
 	}
 	return true
 }

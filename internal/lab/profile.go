@@ -54,7 +54,7 @@ type trial struct {
 func New(ctx context.Context, program step.Program, opt Options) (*Lab, error) {
 	l := &Lab{Program: program, nodes: opt.Nodes, shrinkBudget: shrinkBudget,
 		exercise: opt.Exercise, runLimit: opt.RunLimit, shrinking: opt.Shrinking,
-		Profile: Profile{Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}}
+		Dialect: &dialect.Dialect{Mapping: opt.Mapping}, Timeout: raft.Second}
 	if l.hasHandlers() {
 		l.Dialect = dialect.Handlers()
 	}

@@ -105,8 +105,8 @@ func (t *retrier) simplestActions(r Run) []sim.Action {
 	actions := []sim.Action{write}
 	for i := 0; i < judge.MinReads && t.needsReads(); i++ {
 		actions = append(actions, sim.Action{
-			Position: trace.Position{At: actions[i].At + t.Timeout},
-			Command:  trace.Command{Kind: trace.CommandRead, Node: write.Command.Node, Key: key}})
+			At:      actions[i].At + t.Timeout,
+			Command: trace.Command{Kind: trace.CommandRead, Node: write.Command.Node, Key: key}})
 	}
 	return actions
 }

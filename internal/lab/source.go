@@ -96,7 +96,7 @@ func (l *Lab) Play(ctx context.Context, seed uint64) (trace.Source, error) {
 	}
 	for i := 0; i < writes && l.Replicates; i++ {
 		r.Actions = append(r.Actions, sim.Action{
-			Position: trace.Position{At: raft.Time(i+2) * l.Timeout},
+			At: raft.Time(i+2) * l.Timeout,
 			Command: trace.Command{Kind: trace.CommandPropose, Key: key,
 				Value: strconv.Itoa(engine.FirstValue + i)}})
 	}

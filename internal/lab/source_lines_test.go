@@ -89,7 +89,7 @@ func answer(t *testing.T, r *linelog.Reader, q linelog.Query) linelog.Answer {
 }
 
 func eventQuery(ev *trace.Event) linelog.Query {
-	return linelog.Query{Find: linelog.Event, Event: ev.ID, Position: linelog.Position{At: ev.At}}
+	return linelog.Query{Find: linelog.Event, Event: ev.ID, At: ev.At}
 }
 
 func TestEachMessageLeadsToTheLinesThatSentAndReceivedIt(t *testing.T) {
@@ -160,7 +160,7 @@ func TestEvictedLinesAreFoundByReplayingTheBranch(t *testing.T) {
 	for _, ev := range inRun(events) {
 		same(eventQuery(&ev))
 	}
-	at, steps := same(linelog.Query{Find: linelog.Latest, Position: linelog.Position{Server: 1, At: s.Now()}}), 0
+	at, steps := same(linelog.Query{Find: linelog.Latest, Server: 1, At: s.Now()}), 0
 	for _, find := range []linelog.Kind{linelog.Previous, linelog.Next} {
 		for p := at; p != nil; p = same(linelog.Query{Find: find, Position: *p}) {
 			at, steps = p, steps+1

@@ -79,7 +79,7 @@ type timedGroup struct {
 }
 
 func newTimedGroup(t *testing.T, opt host.Options, adjust func(*raft.Config)) *timedGroup {
-	g := &timedGroup{group: group{t: t, now: second}}
+	g := &timedGroup{t: t, now: second}
 	for id := range raft.NodeID(3) {
 		cfg, s := host.ServerConfig(config(id+1, 3)), &timedServer{outside: &outside{}}
 		if adjust != nil {

@@ -38,7 +38,7 @@ func TestShrinkKeepsTheUpgradeWithTheEndOfTheFaults(t *testing.T) {
 	const faultsEnd = 5*raft.Second + 123
 	for _, needsOldServers := range []bool{true, false} {
 		k := Case{Config: defaults(), End: trace.Position{At: 2 * faultsEnd},
-			Actions: []sim.Action{{Position: trace.Position{At: faultsEnd},
+			Actions: []sim.Action{{At: faultsEnd,
 				Command: trace.Command{Kind: trace.CommandHealAll}}}}
 		k.Config.MixedVersions, k.Config.UpgradeAt = true, faultsEnd
 		small, _ := Shrinker{Fails: func(k *Case) (raft.Time, bool) {

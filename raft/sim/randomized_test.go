@@ -88,8 +88,8 @@ func TestEverySettingIsDrawn(t *testing.T) {
 	}
 	options := reflect.TypeFor[host.Options]()
 	// The host's options are copied from the Config fields of the same name.
-	for i := range options.NumField() {
-		name := options.Field(i).Name
+	for field := range options.Fields() {
+		name := field.Name
 		seen["host.Options."+name] = seen["sim.Config."+name]
 	}
 	seen["host.Options.CheckLevels"] = seen["sim.Config.MixedVersions"]

@@ -123,7 +123,7 @@ func itemsOf(c *course.Course, library []lesson.Lesson, museum []exhibit) []page
 	for _, step := range c.Steps {
 		chapter := &items[step.Chapter]
 		if chapter.Name == "" {
-			*chapter = pages.Item{Ref: answers.Ref{Kind: answers.KindChapter, Name: step.ID},
+			*chapter = pages.Item{Kind: answers.KindChapter, Name: step.ID,
 				Title: c.Chapters[step.Chapter], Summary: step.Title, Query: "?course=" + step.ID}
 		}
 		chapter.Aliases = append(chapter.Aliases, step.ID)
@@ -136,7 +136,7 @@ func itemsOf(c *course.Course, library []lesson.Lesson, museum []exhibit) []page
 	}
 
 	for _, l := range library {
-		items = append(items, pages.Item{Ref: answers.Ref{Kind: answers.KindLesson, Name: l.Name},
+		items = append(items, pages.Item{Kind: answers.KindLesson, Name: l.Name,
 			Title: l.Title, Summary: l.Lesson, Query: "?scenario=" + l.Name + "&calm"})
 	}
 
@@ -145,7 +145,7 @@ func itemsOf(c *course.Course, library []lesson.Lesson, museum []exhibit) []page
 			func(staged exhibit) bool { return staged.Stages == x.Name }) {
 			continue // the staged exhibit replaces it
 		}
-		item := pages.Item{Ref: answers.Ref{Kind: answers.KindExhibit, Name: x.Name},
+		item := pages.Item{Kind: answers.KindExhibit, Name: x.Name,
 			Title: x.Heading, Summary: x.Title, Query: "?museum=" + x.Name + "&calm",
 			Texts: []string{x.Rule, x.Risk}, Aliases: []string{x.Stages}}
 		for _, report := range x.Seen {

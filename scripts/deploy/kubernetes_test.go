@@ -42,7 +42,7 @@ type manifest struct {
 // manifests returns the parsed objects in kubernetes.yaml, and the YAML text of the StatefulSet.
 func manifests(t *testing.T) (all map[string]manifest, set string) {
 	all = map[string]manifest{}
-	for _, part := range strings.Split(read(t, "kubernetes.yaml"), "\n---\n") {
+	for part := range strings.SplitSeq(read(t, "kubernetes.yaml"), "\n---\n") {
 		var m manifest
 		if err := yaml.Unmarshal([]byte(part), &m); err != nil {
 			t.Fatalf("kubernetes.yaml: %v", err)

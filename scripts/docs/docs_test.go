@@ -210,7 +210,7 @@ var (
 // and white space may differ, and ... matches any text.
 func outputMatches(shown, printed string) bool {
 	var parts []string
-	for _, part := range strings.Split(shown, "...") {
+	for part := range strings.SplitSeq(shown, "...") {
 		part = regexp.QuoteMeta(blank.ReplaceAllString(part, " "))
 		parts = append(parts, number.ReplaceAllString(part, `\d+`))
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -17,12 +18,7 @@ type block struct {
 
 // is reports whether the block is in one of the given languages and is not marked "skip".
 func (b block) is(languages ...string) bool {
-	for _, l := range languages {
-		if b.info == l {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(languages, b.info)
 }
 
 // indented matches a shell command in an indented code block without a fence.

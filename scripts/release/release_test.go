@@ -286,7 +286,7 @@ func TestContainerfile(t *testing.T) {
 		t.Errorf("%d lines copy files, not 2", len(found))
 	}
 	for _, m := range found {
-		for _, name := range strings.Fields(string(m[1])) {
+		for name := range strings.FieldsSeq(string(m[1])) {
 			is := func(f file) bool { return strings.Trim(f.name, "/") == name }
 			if !slices.ContainsFunc(files, is) {
 				t.Errorf("the image needs %s, which the archive does not have", name)

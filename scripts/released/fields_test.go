@@ -3,6 +3,7 @@ package released
 import (
 	"encoding"
 	"encoding/json"
+	"maps"
 	"reflect"
 	"strings"
 	"testing"
@@ -38,9 +39,7 @@ func fieldsOf(t reflect.Type, path string) map[string]string {
 	case t.Implements(text):
 		all[path] = "string"
 	case t.Kind() == reflect.Pointer:
-		for p, is := range fieldsOf(t.Elem(), path) {
-			all[p] = is
-		}
+		maps.Copy(all, fieldsOf(t.Elem(), path))
 		if is := all[path]; is != "" {
 			all[path] = is + " or null"
 		}
@@ -49,13 +48,13 @@ func fieldsOf(t reflect.Type, path string) map[string]string {
 	case t.Kind() == reflect.Map:
 		return fieldsOf(t.Elem(), path+"{}")
 	case t.Kind() == reflect.Struct:
-		for i := range t.NumField() {
-			name, options, _ := strings.Cut(t.Field(i).Tag.Get("json"), ",")
+		for field := range t.Fields() {
+			name, options, _ := strings.Cut(field.Tag.Get("json"), ",")
 			below := path + "." + name
-			if t.Field(i).Anonymous && name == "" {
+			if field.Anonymous && name == "" {
 				below = path // JSON flattens an embedded struct
 			}
-			for p, is := range fieldsOf(t.Field(i).Type, below) {
+			for p, is := range fieldsOf(field.Type, below) {
 				if strings.Contains(options, "string") {
 					is = strings.Replace(is, "number", "string", 1)
 				}

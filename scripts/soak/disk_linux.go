@@ -50,8 +50,7 @@ func isolate() (status int, done bool) {
 	}()
 
 	err := cmd.Wait()
-	var exit *exec.ExitError
-	if errors.As(err, &exit) {
+	if exit, ok := errors.AsType[*exec.ExitError](err); ok {
 		// ExitCode returns -1 if the child was killed by a signal. Use exit status 1 in that case.
 		return max(exit.ExitCode(), 1), true
 	}

@@ -2,6 +2,7 @@ package adapter
 
 import (
 	"encoding/json"
+	"maps"
 	"net/http"
 	"path"
 	"strconv"
@@ -120,9 +121,7 @@ func (h *Handler) status(host string) Status {
 		}
 		s.Nodes = append(s.Nodes, Member{n.Name, id})
 		n.mu.Lock()
-		for id, name := range n.names {
-			names[id] = name
-		}
+		maps.Copy(names, n.names)
 		n.mu.Unlock()
 	}
 	for id, name := range names {

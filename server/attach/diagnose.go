@@ -34,11 +34,11 @@ func diagnose(at string, s *session, err error) diagnosis {
 	own, isRaftarium := errors.AsType[raftariumError](err)
 	switch {
 	case err == nil && s.own != nil:
-		return diagnosis{Standing: Standing{Kind: "raftarium"}}
+		return diagnosis{Kind: "raftarium"}
 	case err == nil && s.cluster.etcd == nil:
-		return diagnosis{Standing: Standing{Kind: "program"}}
+		return diagnosis{Kind: "program"}
 	case err == nil:
-		return diagnosis{Standing: Standing{Kind: "etcd"}}
+		return diagnosis{Kind: "etcd"}
 	case isRaftarium:
 		return diagnosis{Standing{"raftarium", own.Error() + "."}, attachCommand(own.arguments...)}
 	case isUnreachable(err):
@@ -47,7 +47,7 @@ func diagnose(at string, s *session, err error) diagnosis {
 		why := err.Error() + ". The flags are those of 'raftarium attach'."
 		return diagnosis{Standing{Why: why}, attachCommand(at)}
 	}
-	return diagnosis{Standing: Standing{Why: err.Error() + "."}}
+	return diagnosis{Why: err.Error() + "."}
 }
 
 func isUnreachable(err error) bool {

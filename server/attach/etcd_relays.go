@@ -79,7 +79,7 @@ type parseFailure struct {
 
 func openRelays(cfg *Config) *relays {
 	r := &relays{wake: make(chan struct{}, 1),
-		relayBatch: relayBatch{overflow: map[flow]*trace.Flow{}}}
+		overflow: map[flow]*trace.Flow{}}
 	r.tap = tap.New(tap.Config{Message: r.addMessage, ParseError: r.addFailure, Log: cfg.Log})
 	for _, relay := range cfg.Relays {
 		r.tap.Relay(relay.Listener, relay.Peer)

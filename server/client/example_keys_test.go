@@ -28,8 +28,7 @@ func ExampleClient_Create() {
 	fmt.Println("alice:", err)
 
 	_, err = c.Create(ctx, "claims/1", []byte("bob"))
-	var held *client.ConditionError
-	if errors.As(err, &held) {
+	if held, ok := errors.AsType[*client.ConditionError](err); ok {
 		fmt.Printf("bob: %s has the job\n", held.Value)
 	}
 

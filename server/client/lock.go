@@ -81,8 +81,7 @@ func (l *Lock) renewInTime() {
 	pause := l.ttl/3 - time.Since(*l.renewed.Load())
 	for ; timeutil.Sleep(ctx, pause); pause = min(l.ttl/20, pauseMost) {
 		_, err := l.renew(ctx)
-		var taken *ConditionError
-		if errors.As(err, &taken) {
+		if _, ok := errors.AsType[*ConditionError](err); ok {
 			l.end(l.lost("was deleted or has another value"))
 		}
 		if err == nil {
@@ -139,8 +138,7 @@ func (l *Lock) Unlock(ctx context.Context) error {
 		return nil
 	}
 	_, err := l.client.Write(ctx, l.deletion())
-	var taken *ConditionError
-	if errors.As(err, &taken) {
+	if _, ok := errors.AsType[*ConditionError](err); ok {
 		return l.lost("has expired, was deleted or has another value")
 	}
 	if err == nil {

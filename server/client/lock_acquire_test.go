@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"io"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -24,9 +25,7 @@ func delayed(delay time.Duration) func(http.ResponseWriter, *http.Request, http.
 		response := httptest.NewRecorder()
 		next.ServeHTTP(response, r)
 		time.Sleep(delay)
-		for name, values := range response.Header() {
-			w.Header()[name] = values
-		}
+		maps.Copy(w.Header(), response.Header())
 		w.WriteHeader(response.Code)
 		_, _ = w.Write(response.Body.Bytes())
 	}

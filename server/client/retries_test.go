@@ -75,8 +75,7 @@ func TestARetryAfterAnEvictionIsNotApplied(t *testing.T) {
 		t.Fatal(err)
 	}
 	_, err := c.Put(t.Context(), "owner", []byte("first"))
-	var unknown *client.UnknownError
-	if !errors.As(err, &unknown) {
+	if _, ok := errors.AsType[*client.UnknownError](err); !ok {
 		t.Errorf("the write returned %v", err)
 	}
 	if value, _, err := c.Get(t.Context(), "owner"); err != nil || string(value) != "second" {

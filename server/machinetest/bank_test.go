@@ -38,7 +38,7 @@ func bankConfig(bug string) machinetest.Config {
 	return machinetest.Config{
 		Runs: 4,
 		New: func() machine.StateMachine {
-			return &bank{accounts: accounts{Balances: map[string]int{}}, bug: bug, shared: shared,
+			return &bank{Balances: map[string]int{}, bug: bug, shared: shared,
 				created: time.Now()}
 		},
 		Command: func(r *rand.Rand) []byte {

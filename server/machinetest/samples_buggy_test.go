@@ -163,7 +163,7 @@ func (m *tags) Apply(e raft.Entry) []byte {
 func (m *tags) list() string { return strings.Join(slices.Collect(maps.Keys(m.set)), " ") }
 func (m *tags) Restore(b []byte) error {
 	m.set = map[string]bool{}
-	for _, tag := range strings.Fields(string(b)) {
+	for tag := range strings.FieldsSeq(string(b)) {
 		m.set[tag] = true
 	}
 	return nil

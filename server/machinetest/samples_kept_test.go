@@ -37,7 +37,7 @@ func keptConfig(variant string) machinetest.Config {
 }
 
 func openKept(dir, variant string) (*kept, error) {
-	k := &kept{stored: stored{Sums: map[string]int{}}, variant: variant,
+	k := &kept{Sums: map[string]int{}, variant: variant,
 		path: filepath.Join(dir, "state"), onClose: func() {}}
 	f, err := os.Open(k.path)
 	if errors.Is(err, fs.ErrNotExist) {

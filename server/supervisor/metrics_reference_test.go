@@ -101,8 +101,8 @@ func sampleSources(t *testing.T, name string, method reflect.Type) (args []refle
 		func() connlimit.Stats { return connlimit.Stats{} },
 		func() map[raft.NodeID]uint32 { return map[raft.NodeID]uint32{2: 0} },
 	}
-	for i := range method.NumIn() {
-		wanted := method.In(i)
+	for wanted := range method.Ins() {
+		wanted := wanted
 		found := slices.IndexFunc(sources, func(s any) bool { return reflect.TypeOf(s) == wanted })
 		if found < 0 {
 			t.Fatalf("%s needs a %v; add one to sampleSources", name, wanted)

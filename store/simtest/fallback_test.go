@@ -14,7 +14,7 @@ import (
 func TestARestartRemovesTheFallbackSnapshotOnlyIfTheDataHasShrunk(t *testing.T) {
 	const snapshotEvery = 20
 	for _, shrunk := range []bool{false, true} {
-		d := newDisk(1, &run{Plan: Plan{Seed: 1}})
+		d := newDisk(1, &run{Seed: 1})
 		cfg := sim.DefaultConfig()
 		cfg.Nodes, cfg.Clients, cfg.SnapshotEvery = 1, 0, snapshotEvery
 		cfg.ShrinkAfter, cfg.ShrinkBytes = 10*raft.Second, 300
@@ -48,7 +48,7 @@ func TestARestartRemovesTheFallbackSnapshotOnlyIfTheDataHasShrunk(t *testing.T) 
 }
 
 func TestARequestedSnapshotKeepsTheFallbackSnapshot(t *testing.T) {
-	d := newDisk(1, &run{Plan: Plan{Seed: 1}})
+	d := newDisk(1, &run{Seed: 1})
 	cfg := sim.DefaultConfig()
 	cfg.Nodes, cfg.Clients = 1, 0
 	cfg.Storage = func(raft.NodeID) sim.Storage { return d }

@@ -104,8 +104,8 @@ func fillSample(v reflect.Value, n int, random *rand.Rand) {
 		v.Set(reflect.MakeSlice(v.Type(), 1, 1))
 		fillSample(v.Index(0), n, random)
 	case reflect.Struct:
-		for i := range v.NumField() {
-			fillSample(v.Field(i), n, random)
+		for _, field := range v.Fields() {
+			fillSample(field, n, random)
 		}
 	default:
 		_, enumeration := v.Interface().(fmt.Stringer)

@@ -38,7 +38,7 @@ func (p *Picture) Tell(t *theme.Theme, title, text string) {
 // wrapped breaks text into lines of at most maxWidth at the given font size.
 func wrapped(text string, size, maxWidth float32) (lines []string) {
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		longer := strings.TrimSpace(line + " " + word)
 		if line != "" && EstimateWidth(longer, size, false) > maxWidth {
 			lines, longer = append(lines, line), word

@@ -1,6 +1,10 @@
 package scene
 
-import "github.com/raftarium/raftarium/viz/theme"
+import (
+	"slices"
+
+	"github.com/raftarium/raftarium/viz/theme"
+)
 
 // This file finds space for texts that have no fixed position. Everything that must stay visible
 // reserves its area when it is drawn.
@@ -10,10 +14,8 @@ func (b *pen) reserve(r rect) { b.p.taken = append(b.p.taken, r) }
 
 // vacant reports whether an area overlaps nothing that is reserved.
 func (b *pen) vacant(r rect) bool {
-	for _, o := range b.p.taken {
-		if r.touches(o) {
-			return false
-		}
+	if slices.ContainsFunc(b.p.taken, r.touches) {
+		return false
 	}
 	return !r.touches(b.p.lay.legend.grown(legendGap)) || b.p.lay.legend.hw == 0
 }

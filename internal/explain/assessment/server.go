@@ -160,7 +160,7 @@ func (a *Assessment) assessServer(s *Server, n *trace.NodeState, own raft.Config
 		Follows: n.Leader, HandsTo: n.HandsTo, Lease: n.Lease, Doubtful: n.Doubtful,
 		Timer: Timer{n.DeadlineFrom, n.Deadline}, Disk: diskOf(n),
 		BadClock: n.Clock != trace.NodeClock{}, Config: own, ConfigIndex: n.ConfigIndex,
-		Log: Log{runs: s.runs[:0]}, Occurrences: s.Occurrences[:0], position: a.position(n.ID),
+		runs: s.runs[:0], Occurrences: s.Occurrences[:0], position: a.position(n.ID),
 		ballots: s.ballots[:0], progress: s.progress[:0]}
 
 	s.Suffrage = a.suffrageOf(n)

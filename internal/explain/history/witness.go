@@ -101,8 +101,8 @@ func (w *Witness) Report(now raft.Time, id trace.EventID, findings []observation
 		case c.isRepeatedBy(f, now) && c.term == w.term:
 			c.earlierTimes, c.earlierTook, c.writtenAt = max(c.Times, 1), c.Took, 0
 		default:
-			*c = tracked{term: w.term, Event: Event{ID: IDOf(id), Node: id.Node, Kind: c.Kind,
-				Peer: c.Peer, Polled: w.polls}}
+			*c = tracked{term: w.term, ID: IDOf(id), Node: id.Node, Kind: c.Kind,
+				Peer: c.Peer, Polled: w.polls}
 		}
 
 		// An observer does not save its events, so it can afford to keep their figures current.

@@ -25,8 +25,8 @@ func (w *Witness) Blocked(now raft.Time, id trace.EventID, blockages []observati
 		c := &w.blockage
 		id.N = firstBlockageID + b.Number
 		if c.ID != IDOf(id) {
-			*c = tracked{Event: Event{ID: IDOf(id), Node: id.Node, Kind: Blocked,
-				Icon: eventicon.Late, At: now - b.Age, Took: b.Slack, Term: b.Term}}
+			*c = tracked{ID: IDOf(id), Node: id.Node, Kind: Blocked,
+				Icon: eventicon.Late, At: now - b.Age, Took: b.Slack, Term: b.Term}
 		}
 		if b.WasDown {
 			c.Why = wasDown

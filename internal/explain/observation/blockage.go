@@ -74,7 +74,7 @@ func (b *blockages) extend(from, to raft.Time, term raft.Term) {
 		b.count++
 		slack := max(from-b.commitAt, 0)
 		b.current = blockage{since: from,
-			Blockage: Blockage{Number: b.count, Open: true, Term: term, Slack: slack}}
+			Number: b.count, Open: true, Term: term, Slack: slack}
 	}
 	b.current.last = to
 }

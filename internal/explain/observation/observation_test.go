@@ -24,7 +24,7 @@ type server struct {
 }
 
 func newServer() *server {
-	v := &server{Group: Group{Process: &Process{}}, link: LinkState{Peer: 2, Boot: 1}}
+	v := &server{Process: &Process{}, link: LinkState{Peer: 2, Boot: 1}}
 	v.Process.Start(0)
 	v.run(5 * s)
 	return v

@@ -154,7 +154,7 @@ func (a *arranger) addBannerRow(kind RowKind, s *step, text string) {
 func (a *arranger) placeSampled(s *step, later []step) {
 	banner := func(text string) {
 		marker := *s
-		marker.kind, marker.details = stepBanner, &details{note: note{text: text}}
+		marker.kind, marker.details = stepBanner, &details{text: text}
 		a.place(&marker)
 	}
 	if !a.isSampling {

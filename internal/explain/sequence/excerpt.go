@@ -116,7 +116,7 @@ func (x *excerpt) record(cues []Cue) (err error) {
 				return fmt.Errorf("the fold %q has no end", cue.Text)
 			}
 			placed.added = []step{{kind: stepEpisode, ordinal: max(cue.Ordinal, 1) - 1, at: cue.At,
-				details: &details{note: note{text: cue.Text}, endsAt: cues[i+end].At}}}
+				details: &details{text: cue.Text, endsAt: cues[i+end].At}}}
 		}
 		if err != nil {
 			return err

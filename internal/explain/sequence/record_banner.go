@@ -28,7 +28,7 @@ type linkChange struct {
 }
 
 func (r *Recorder) addBanner(kind stepKind, ev *trace.Event, text string) *details {
-	d := &details{note: note{text: text}, drawnFrom: r.events.To}
+	d := &details{text: text, drawnFrom: r.events.To}
 	r.add(kind, ev, nil, d)
 	return d
 }

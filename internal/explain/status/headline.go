@@ -184,7 +184,7 @@ func (a *Answer) blameHolds(now *assessment.Assessment) bool {
 	if first < 0 {
 		return false
 	}
-	b := builder{a: now, Answer: Answer{Title: a.Title, Facts: slices.Clone(a.Facts[:first])}}
+	b := builder{a: now, Title: a.Title, Facts: slices.Clone(a.Facts[:first])}
 	b.blame(now.Server(a.blamedFor))
 	blamed := func(facts []Statement) []Statement {
 		return slices.DeleteFunc(slices.Clone(facts), func(s Statement) bool { return !s.Blamed })

@@ -234,7 +234,7 @@ func TestAnyTraceCanBeExplained(t *testing.T) {
 			h.Add(&engine.Execution{At: raft.Time(2 + boot), Server: 1, Boot: boot, Result: &step.Result{
 				Messages: [][]byte{nil, nil, nil}, Trace: &step.Trace{Lines: lines, SentBy: []int{7, 0}}}})
 		}
-		for _, check := range strings.Fields(`votesKept votesLawful electionQuorum leaderCompleteness
+		for check := range strings.FieldsSeq(`votesKept votesLawful electionQuorum leaderCompleteness
 			termsGrow acksTrue committedStays restartsTrue commitRule stateMachineSafety marksInOrder
 			snapshotsTrue linearizable`) {
 			for i := range 10 {

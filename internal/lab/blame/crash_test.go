@@ -94,7 +94,7 @@ func (r replies) DeliveryAt(id raft.NodeID, at raft.Time) (all []verdict.Step) {
 }
 
 func newCrasher(messages replies) *run {
-	return (&run{source: crasher, History: History{Messages: messages}}).
+	return (&run{source: crasher, Messages: messages}).
 		step(0, "s.ready | #log _ 2")
 }
 

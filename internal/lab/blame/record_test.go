@@ -197,7 +197,7 @@ func TestAHandlerThatHasReleasedItsLockIsNotBlamedForADeadlock(t *testing.T) {
 			r.step(3, "s.applyCh <-").onThread(1).step(4, "s.mu.Lock() // waiter")
 		},
 	} {
-		r := &run{source: waitingApplier, History: History{Deadlocked: true}}
+		r := &run{source: waitingApplier, Deadlocked: true}
 		r.step(1, "s.mu.Lock() // applier\ns.cond.Wait")
 		then(r.step(2, "s.mu.Lock() // handler\ndefer\ns.wake"))
 		story, title := r.ExplainDeadlock(r.violation(arrival(9, ">stuck")), "f:12")

@@ -75,7 +75,7 @@ func TestAnUnrecordedVoteShowsTheGrantAndNotTheLabsPoll(t *testing.T) {
 }
 
 func TestAStallDoesNotShowTheLabsPoll(t *testing.T) {
-	r := (&run{source: ballots, History: History{Stalled: true}}).step(0, firstStart).
+	r := (&run{source: ballots, Stalled: true}).step(0, firstStart).
 		step(2, "if r.Term != | false").probe("return s.ballot.Term")
 	expectLines(t, r.ExplainStall(r.violation(), []judge.Omission{{Action: judge.AcceptEntries,
 		Step: arrival(2, "append")}}), "append; 24 true was false")
@@ -177,7 +177,7 @@ func TestAnExceptionIsNoOutcomeOfACondition(t *testing.T) {
 }
 
 func TestALineIsNotSaidToBeSkippedByAConditionThatStillWaits(t *testing.T) {
-	r := &run{History: History{Stalled: true}, source: "func (s *server) send() {\n" +
+	r := &run{Stalled: true, source: "func (s *server) send() {\n" +
 		"\tif s.call() {\n\t\ts.nextIndex[1]--\n\t}\n}\n"}
 	r.step(1, "if s.call")
 	expectLines(t, r.ExplainStall(r.violation(), []judge.Omission{{Action: judge.Backtrack,
@@ -217,7 +217,7 @@ func TestALockThatWasReleasedIsNotSaidToBeHeld(t *testing.T) {
 		{"s.mu.Lock() // apply\ns.cond.Wait"},
 		{"s.mu.Lock() // handOver\ngo s.finish", "s.mu.Unlock() // finish"},
 	} {
-		r := &run{source: lockers, History: History{Deadlocked: true}}
+		r := &run{source: lockers, Deadlocked: true}
 		for i, script := range append(steps, "s.mu.Lock() // tick") {
 			r.step(raft.Time(i+1), script)
 		}

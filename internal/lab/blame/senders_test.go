@@ -47,7 +47,7 @@ func TestAFloodShowsItsLoopEvenIfTheSendsWereNotRecorded(t *testing.T) {
 }
 
 func TestABlockedCallShowsItsLoop(t *testing.T) {
-	r := &run{source: senders, History: History{Stalled: true}}
+	r := &run{source: senders, Stalled: true}
 	r.step(1, "for _, p\np.Call").sending(1, toPeer)
 	blocked := judge.Omission{Action: judge.SendDuringCall,
 		Step: verdict.Step{At: 1, Server: 1, To: 2, Text: "calls"}}
@@ -58,7 +58,7 @@ func TestABlockedCallShowsItsLoop(t *testing.T) {
 const answerAndTick = "fresh :=\ns.answer\nif s.due | false\nreturn len"
 
 func TestARefusalIsNotExplainedByLinesAfterItsReply(t *testing.T) {
-	r := &run{source: senders, History: History{Stalled: true}}
+	r := &run{source: senders, Stalled: true}
 	r.step(1, answerAndTick).sending(1, toPeer)
 	refusal := judge.Omission{Action: judge.GrantVote, Step: arrival(1, "refuses")}
 	expectLines(t, r.ExplainStall(r.violation(), []judge.Omission{refusal}),

@@ -59,7 +59,7 @@ func (s *server) boot() {
 const ms = raft.Millisecond
 
 func booted() *run {
-	return (&run{source: unfinished, History: History{Stalled: true}}).step(0,
+	return (&run{source: unfinished, Stalled: true}).step(0,
 		"s.ready | commitIndex _ 0 | lastApplied _ 0 | matchIndex[1] _ 0 | term _ 0")
 }
 

@@ -39,7 +39,7 @@ func TestVariablesAreRecognisedByName(t *testing.T) {
 		snapshot:  "lastIncludedTerm log.base",
 		other:     `votes voteCount votesReceived["n1"] lastLogTerm logger.level`,
 	} {
-		for _, name := range strings.Fields(names) {
+		for name := range strings.FieldsSeq(names) {
 			if have := guess(name); have != want {
 				t.Errorf("%s has the role %d, and not %d", name, have, want)
 			}

@@ -43,7 +43,7 @@ func (r *run) violation(story ...verdict.Step) *Violation {
 }
 
 func TestAStallIsExplainedByTheFirstOmissionThatTheLinesDoNotRefute(t *testing.T) {
-	r := &run{source: replicator, History: History{Stalled: true}}
+	r := &run{source: replicator, Stalled: true}
 	r.step(1, "s.log = append | #log 0 1").step(2, "if r.Term != | true\nreturn")
 	omissions := []judge.Omission{
 		{Action: judge.AppendCommand, Step: verdict.Step{At: 1, Server: 1, Text: "write"}},

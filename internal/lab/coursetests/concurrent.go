@@ -22,8 +22,8 @@ func concurrentClients(c *cluster) {
 	c.lossy = true
 	for range rounds {
 		for range perRound {
-			waiting = append(waiting, &client{agreement: agreement{command: c.newCommand(),
-				servers: 1, retries: true, began: c.now, elections: c.elections}})
+			waiting = append(waiting, &client{command: c.newCommand(),
+				servers: 1, retries: true, began: c.now, elections: c.elections})
 		}
 		for first := waiting[len(waiting)-perRound]; slices.Contains(waiting, first); {
 			waiting = c.pollClients(waiting)

@@ -294,7 +294,7 @@ func TestTheEditionAndTheStageChooseTheTests(t *testing.T) {
 		s := plain()
 		s.tester = c.tester
 		result, err := Run(t.Context(), Config{Limit: expired,
-			Lab: &lab.Lab{Program: s, Profile: lab.Profile{Replicates: c.replicates}}})
+			Lab: &lab.Lab{Program: s, Replicates: c.replicates}})
 		if got := strings.Join(result.Unfinished, " "); got != c.want || err != nil {
 			t.Errorf("%+v: got %q (%v), want %q", c.tester, got, err, c.want)
 		}

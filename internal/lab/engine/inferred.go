@@ -209,5 +209,5 @@ func (p *inferredState) body(m *judge.Message) raft.Body {
 }
 
 func snapshotAt(last dialect.Mark) raft.SnapshotRef {
-	return raft.SnapshotRef{Mark: raft.Mark{Index: last.Index, Term: last.Term}}
+	return raft.SnapshotRef{Index: last.Index, Term: last.Term}
 }

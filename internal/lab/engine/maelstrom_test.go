@@ -21,7 +21,7 @@ func TestAReusedMessageIDIsPairedOnlyIfThatIsCertain(t *testing.T) {
 		"a request that just arrived":   {newer, newer, newer},
 		"two requests that are waiting": {newer, nil, nil},
 	} {
-		e := &server{Session: &Session{Config: Config{Program: virtualProgram{}}},
+		e := &server{Session: &Session{Program: virtualProgram{}},
 			unanswered: map[requestKey][]*arrival{key: {older, c.second}}, stepRequest: c.inThisStep}
 		got := e.takeRequest(key)
 		if certain := e.limitations.rules == ""; certain != (c.want != nil) || certain && got != c.want {

@@ -60,7 +60,7 @@ func (e *server) send(raw *dialect.Raw, line []byte, to raft.NodeID) {
 
 	e.dropUnsetReplyID(raw)
 	m := &envelope{line: e.numbered(line), sender: e, sample: dialect.Sample{Raw: raw},
-		Message: judge.Message{From: e.id, To: to, SentAt: e.now}}
+		From: e.id, To: to, SentAt: e.now}
 	if a := e.requestOf(raw, to); a != nil {
 		m.request, m.Request = a.envelope, a.delivery
 		m.sample.Request, m.sample.RequestType = &a.envelope.sample, a.envelope.Name

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/tdewolff/parse/v2"
@@ -24,12 +25,7 @@ type token struct {
 }
 
 func (t *token) is(kinds ...js.TokenType) bool {
-	for _, kind := range kinds {
-		if t.kind == kind {
-			return true
-		}
-	}
-	return false
+	return slices.Contains(kinds, t.kind)
 }
 
 func (t *token) opens() bool {

@@ -30,7 +30,7 @@ func TestASecondVoteThatTheLeaderNeedsIsAViolation(t *testing.T) {
 	d := s.Delivered(request)
 	s.State(1, 1, true)
 	s.Sent(&Message{From: 3, To: 1, Request: d,
-		Meaning: dialect.Meaning{Kind: dialect.Vote, Reply: true, Term: 1, Answer: dialect.Yes}})
+		Kind: dialect.Vote, Reply: true, Term: 1, Answer: dialect.Yes})
 	if f := s.Finding(); f == nil || f.Rule.Check != "votesKept" {
 		t.Errorf("the finding is %+v", f)
 	}

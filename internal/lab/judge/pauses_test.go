@@ -43,8 +43,8 @@ func TestAPauseExplainsMessagesThatAreOtherwiseViolations(t *testing.T) {
 			s.Sent(m)
 			d := s.Delivered(m)
 			pause(2, func() { s.deliver(&Message{From: 3, To: 2, Meaning: voteRequest(2)}) })
-			s.Sent(&Message{From: 2, To: 1, Request: d, Meaning: dialect.Meaning{
-				Kind: dialect.Append, Reply: true, Term: 2, Answer: dialect.Yes}})
+			s.Sent(&Message{From: 2, To: 1, Request: d,
+				Kind: dialect.Append, Reply: true, Term: 2, Answer: dialect.Yes})
 			s.apply(1, 1, 101)
 		},
 	} {

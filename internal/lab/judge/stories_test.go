@@ -27,7 +27,7 @@ func (s script) request(from, to raft.NodeID, m dialect.Meaning, answer dialect.
 	s.Sent(sent)
 	s.pass(1)
 	reply := &Message{From: to, To: from, SentAt: s.now, Request: s.Delivered(sent),
-		Meaning: dialect.Meaning{Kind: m.Kind, Reply: true, Term: m.Term, Answer: answer}}
+		Kind: m.Kind, Reply: true, Term: m.Term, Answer: answer}
 	s.Sent(reply)
 	return reply
 }
@@ -63,7 +63,7 @@ func appendOf(term raft.Term, values ...int64) dialect.Meaning {
 	m := dialect.Meaning{Kind: dialect.Append, Term: term, HasPrev: true}
 	for i, v := range values {
 		m.Entries = append(m.Entries,
-			dialect.Entry{Mark: dialect.Mark{Index: raft.Index(i + 1), Term: term}, Value: v})
+			dialect.Entry{Index: raft.Index(i + 1), Term: term, Value: v})
 	}
 	return m
 }

@@ -104,9 +104,9 @@ func (l *Log) Executed(e *engine.Execution) {
 		return
 	}
 
-	r := &record{boot: e.Boot, printed: len(e.Result.Prints) > 0, Execution: Execution{
+	r := &record{boot: e.Boot, printed: len(e.Result.Prints) > 0,
 		Server: e.Server, Number: 1, At: e.At, Lines: slices.Clone(t.Lines), Omitted: t.Omitted,
-		Received: received(e.Inbox), Sent: sent(e.Result)}}
+		Received: received(e.Inbox), Sent: sent(e.Result)}
 	if n := len(s.records); n > 0 {
 		r.Number = s.records[n-1].Number + 1
 	}

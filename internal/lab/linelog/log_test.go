@@ -55,7 +55,7 @@ func TestAnInferredDecisionLeadsToTheLineThatMadeIt(t *testing.T) {
 	} {
 		id := trace.EventID{Node: 1, Boot: 1, N: uint64(i + 1)}
 		l.Observe(&trace.Event{ID: id, At: c.at, Body: trace.Decided{Note: c.note}})
-		if got := lineOf(t, l, Query{Find: Event, Event: id, Position: Position{At: c.at}}); got != c.want {
+		if got := lineOf(t, l, Query{Find: Event, Event: id, At: c.at}); got != c.want {
 			t.Errorf("case %d leads to line %d, want %d", i, got, c.want)
 		}
 	}
@@ -71,10 +71,10 @@ func TestQueries(t *testing.T) {
 		query Query
 		want  int
 	}{
-		{Query{Find: Latest, Position: Position{Server: 1, At: 5}}, 0},
-		{Query{Find: Latest, Position: Position{Server: 1, At: 25}}, 4},
-		{Query{Find: Latest, Position: Position{Server: 1, At: 25}, EffectOnly: true}, 2},
-		{Query{Find: Next, Position: Position{Server: 1, At: 5}}, 1},
+		{Query{Find: Latest, Server: 1, At: 5}, 0},
+		{Query{Find: Latest, Server: 1, At: 25}, 4},
+		{Query{Find: Latest, Server: 1, At: 25, EffectOnly: true}, 2},
+		{Query{Find: Next, Server: 1, At: 5}, 1},
 		{Query{Find: Next, Position: Position{1, 1, 3, 10}}, 4},
 		{Query{Find: Next, Position: Position{1, 1, 2, 10}, EffectOnly: true}, 6},
 		{Query{Find: Next, Position: Position{1, 3, 1, 30}}, 0},
@@ -82,8 +82,8 @@ func TestQueries(t *testing.T) {
 		{Query{Find: Previous, Position: Position{1, 1, 1, 10}}, 0},
 		{Query{Find: Assignment, Position: Position{1, 3, 0, 30}, Name: "x"}, 2},
 		{Query{Find: Assignment, Position: Position{1, 3, 0, 30}, Name: "initial"}, 0},
-		{Query{Find: Line, Position: Position{At: 20}, File: "raft.go", Number: 4}, 4},
-		{Query{Find: Line, Position: Position{At: 30}, File: "raft.go", Number: 4}, 0},
+		{Query{Find: Line, At: 20, File: "raft.go", Number: 4}, 4},
+		{Query{Find: Line, At: 30, File: "raft.go", Number: 4}, 0},
 		// Malformed queries find nothing.
 		{Query{Find: Exact, Position: Position{1, 1, 99, 10}}, 0},
 		{Query{Find: Exact, Position: Position{1, -5, -1, 10}}, 0},
@@ -119,7 +119,7 @@ func TestALineInsideAStatementIsFound(t *testing.T) {
 	send.Values = []step.Value{{Line: 7, Text: "term: 1"}}
 	run(l, 10, line(4), send, line(9))
 	for number, want := range map[int]int{7: 5, 8: 5, 3: 0, 99: 0} {
-		q := Query{Find: Line, File: "raft.go", Number: number, Position: Position{At: 10}}
+		q := Query{Find: Line, File: "raft.go", Number: number, At: 10}
 		if got := lineOf(t, l, q); got != want {
 			t.Errorf("line %d leads to the statement in line %d, want %d", number, got, want)
 		}
@@ -132,7 +132,7 @@ func TestALineIsFoundByTheReceiverOfItsMessage(t *testing.T) {
 		Messages: [][]byte{[]byte(`{"dest":"n0","body":{}}`), []byte(`{"dest":"n1","body":{}}`)},
 		Trace:    &step.Trace{Lines: []step.Line{line(7), line(7)}, SentBy: []int{0, 1}}}})
 	for want, to := range []raft.NodeID{1, 2} {
-		q := Query{Position: Position{Server: 3, At: 1}, File: "raft.go", Number: 7, To: to}
+		q := Query{Server: 3, At: 1, File: "raft.go", Number: 7, To: to}
 		if got := l.findLine(&q).Index; got != want {
 			t.Errorf("the line that sent to %v has index %d, want %d", to, got, want)
 		}
@@ -152,7 +152,7 @@ func TestEveryMessageOfAFloodLeadsToALine(t *testing.T) {
 		id.N++
 		l.Observe(&trace.Event{ID: id, At: 1, Body: trace.Sent{Message: raft.Message{To: 2}}})
 	}
-	got := lineOf(t, l, Query{Find: Event, Event: id, Position: Position{At: 1}})
+	got := lineOf(t, l, Query{Find: Event, Event: id, At: 1})
 	if got != 7 || len(l.causes) != messages {
 		t.Errorf("%d messages have a line, and the last has line %d", len(l.causes), got)
 	}

@@ -21,7 +21,7 @@ type Bug struct {
 func Bugs() []Bug {
 	var bugs []Bug
 	for _, m := range mutant.All() {
-		bug := Bug{Case: Case{Name: m.Name}}
+		bug := Bug{Name: m.Name}
 		for _, p := range planted {
 			if slices.Contains(p.names, m.Name) {
 				bug.Variant, bug.Interface = p.variant, p.iface

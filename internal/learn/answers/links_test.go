@@ -18,7 +18,7 @@ func TestAnswersLinkToLessonsExhibitsAndChaptersThatExist(t *testing.T) {
 	testenv.Slow(t)
 	var items []pages.Item
 	add := func(kind, name string) {
-		items = append(items, pages.Item{Ref: answers.Ref{Kind: kind, Name: name}})
+		items = append(items, pages.Item{Kind: kind, Name: name})
 	}
 	for _, name := range scenario.Names() {
 		add(answers.KindLesson, name)

@@ -61,7 +61,7 @@ func TestTheSlowSuiteSelectsEverySlowTest(t *testing.T) {
 			selected[strings.TrimPrefix(pkg, module+"/")] = pattern
 		}
 	}
-	for _, top := range strings.Fields("internal raft scripts server static store viz wasm") {
+	for top := range strings.FieldsSeq("internal raft scripts server static store viz wasm") {
 		if err := filepath.WalkDir(top, func(dir string, d fs.DirEntry, err error) error {
 			if err != nil || !d.IsDir() {
 				return err

@@ -92,6 +92,6 @@ func entries(es []*raftpb.Entry) []raft.Entry {
 func snapshot(s *raftpb.Snapshot) raft.SnapshotRef {
 	meta := s.GetMetadata()
 	conf := configuration(meta.GetConfState())
-	return raft.SnapshotRef{Mark: raft.Mark{Index: raft.Index(meta.GetIndex()),
-		Term: raft.Term(meta.GetTerm())}, Size: uint64(len(s.GetData())), Config: conf.Pack()}
+	return raft.SnapshotRef{Index: raft.Index(meta.GetIndex()),
+		Term: raft.Term(meta.GetTerm()), Size: uint64(len(s.GetData())), Config: conf.Pack()}
 }

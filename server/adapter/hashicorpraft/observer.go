@@ -62,8 +62,8 @@ func (w *observer) start(r *raft.Raft, logs raft.LogStore, stable raft.StableSto
 
 	started := trace.Started{Term: core.Term(r.CurrentTerm())}
 	if all, err := snaps.List(); err == nil && len(all) > 0 {
-		started.Snapshot = core.SnapshotRef{Size: uint64(all[0].Size), Mark: core.Mark{
-			Index: core.Index(all[0].Index), Term: core.Term(all[0].Term)}}
+		started.Snapshot = core.SnapshotRef{Size: uint64(all[0].Size),
+			Index: core.Index(all[0].Index), Term: core.Term(all[0].Term)}
 	}
 	log := logOf(logs, started.Snapshot.Mark)
 	started.Base, started.Runs = log.Base, log.Runs

@@ -149,8 +149,7 @@ type changeJSON struct {
 }
 
 func printChangeJSON(out io.Writer, c client.Change) error {
-	line := changeJSON{Index: c.Index, More: c.More}
-	line.Type = changeTypes[c.Kind]
+	line := changeJSON{Index: c.Index, More: c.More, Type: changeTypes[c.Kind]}
 	line.Key, line.KeyBase64 = wire.Text(c.Key)
 	if c.Kind == machine.ChangePut {
 		line.Value, line.ValueBase64 = wire.Text(string(c.Value))

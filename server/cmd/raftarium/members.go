@@ -15,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/admin/membership"
 	"github.com/raftarium/raftarium/server/internal/admin/survey"
-	"github.com/raftarium/raftarium/server/internal/console"
 )
 
 func membersCommand() *cobra.Command {
@@ -193,8 +192,7 @@ func (m *membersOptions) runE(do memberChange) func(*cobra.Command, []string) er
 // run performs a membership change by calling the given function, with --timeout as the deadline if
 // it is set. It then prints the resulting members.
 func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange) error {
-	progress := &membersProgress{Progress: console.Progress{Out: cmd.ErrOrStderr()},
-		cluster: m.Cluster}
+	progress := &membersProgress{Out: cmd.ErrOrStderr(), cluster: m.Cluster}
 	m.changer.Cluster, m.changer.Progress = m.Cluster, progress
 
 	ctx := cmd.Context()

@@ -90,7 +90,7 @@ func chapter(out io.Writer, title, format string, a ...any) {
 func wrap(text, indent string, columns int) string {
 	var lines []string
 	line := ""
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		if line != "" && len(indent)+len(line)+1+len(word) > columns {
 			lines = append(lines, indent+line)
 			line = ""

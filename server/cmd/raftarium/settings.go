@@ -94,8 +94,7 @@ func settingSource(cmd *cobra.Command, name string) string {
 func setFlag(cmd *cobra.Command, name, from, value string) error {
 	_ = cmd.Flags().SetAnnotation(name, sourceKey, []string{from}) // the flag exists
 	err := cmd.Flags().Set(name, value)
-	var invalid *pflag.InvalidValueError
-	if errors.As(err, &invalid) {
+	if invalid, ok := errors.AsType[*pflag.InvalidValueError](err); ok {
 		return fmt.Errorf("%s %q: %s", from, value, whyInvalid(invalid))
 	}
 	return err

@@ -40,7 +40,7 @@ func (c *core) snapshotted(s raft.SnapshotRef) {
 func (c *core) installSnapshot(w *raft.Write) {
 	a := c.arriving
 	s := a.Snapshot
-	w.Chunk = &raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: s, Size: s.Size, To: c.cfg.ID},
+	w.Chunk = &raft.Chunk{Snapshot: s, Size: s.Size, To: c.cfg.ID,
 		Data: a.Data}
 	w.Finish = &raft.FinishedSave{Snapshot: s}
 	c.log.compact(s.Mark)

@@ -19,9 +19,9 @@ type gate struct {
 func openGate(r *replica, cfg *raft.Config, im *raft.Image) *gate {
 	start := founders.Start{File: founders.Parse(r.dir.founders, "kv"), Image: im,
 		Whole: func(e raft.Entry) (raft.Entry, error) { return e, nil },
-		Settings: founders.Settings{Raft: *cfg, Dir: dirName, Machine: "kv", Name: groupName,
-			Marker: r.markerPath(), Additional: r.group > 0,
-			FromCatalog: r.group > 0 && r.Start.Catalog}}
+		Raft:  *cfg, Dir: dirName, Machine: "kv", Name: groupName,
+		Marker: r.markerPath(), Additional: r.group > 0,
+		FromCatalog: r.group > 0 && r.Start.Catalog}
 	checksFlags := r.group == 0 && !r.server.embedded()
 	if checksFlags && start.File.Contradicts(cfg.Members) != nil {
 		r.fail("restartable", "%v refuses its unchanged flags", r.server.id)

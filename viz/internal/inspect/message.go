@@ -160,7 +160,7 @@ func unlinked(l Line) Line { return Line{Name: l.Name, Text: l.Text} }
 // handle derives the receiver's checks for a message that has arrived.
 func handle(in *Input, d *delivery) *handling {
 	h := &handling{delivery: d, figure: 2, ownCore: in.ownCore(),
-		checklist: checklist{bug: in.Assessment.Guarantees.Rule}}
+		bug: in.Assessment.Guarantees.Rule}
 	at := d.handledAt(in.Line)
 	h.state = in.stateBefore(at)
 	h.receiver = facts.Node(h.state, d.message.To)

@@ -78,7 +78,7 @@ func prepare(dir string, workspace map[string]string) (*checkout, error) {
 	if err != nil {
 		return nil, err
 	}
-	c := &checkout{Source: wasi.Source{
+	c := &checkout{
 		Dir:       dir,
 		Main:      filepath.Join(dir, supportDir, "main"),
 		Overlay:   p.withoutCourseFiles(),
@@ -86,7 +86,7 @@ func prepare(dir string, workspace map[string]string) (*checkout, error) {
 		Name:      path.Join(filepath.Base(filepath.Dir(dir)), filepath.Base(dir)),
 		Interface: step.Course,
 		Tester:    p.edition(dir),
-	}}
+	}
 	c.findModule(p, workspace)
 	if err := c.resolveImports(dir, map[string]bool{}); err != nil {
 		return nil, err

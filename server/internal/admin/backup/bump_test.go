@@ -24,7 +24,7 @@ const todayIndex = 31_536_000_000_000
 // bumped returns the index at which a backup with the given last index and time continues.
 func bumped(last raft.Index, saved, now time.Time, atLeast uint64) (raft.Index, error) {
 	plan := &Plan{Parts: []Part{{Name: "first", From: &Checked{Name: "b"}, Summary: &Summary{
-		Header: Header{Machine: "kv", Last: last, Time: saved.Truncate(time.Second)}}}}}
+		Machine: "kv", Last: last, Time: saved.Truncate(time.Second)}}}}
 	err := plan.BumpIndex(now, atLeast)
 	return plan.Parts[0].BumpedIndex, err
 }

@@ -100,8 +100,8 @@ func (c *fakeCluster) get(ctx context.Context, address, path string) (io.ReadClo
 }
 
 func (c *fakeCluster) fetcher(addresses ...string) *Fetcher {
-	return &Fetcher{Failover: endpoint.Failover{Addresses: addresses, Open: c.get,
-		Timeout: testTimeout}}
+	return &Fetcher{Addresses: addresses, Open: c.get,
+		Timeout: testTimeout}
 }
 
 // backup returns a backup of one group, or of all.

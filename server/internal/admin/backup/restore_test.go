@@ -66,7 +66,7 @@ func TestFilesAreCombined(t *testing.T) {
 		{"named named2", "", "none of the files holds the first group"},
 	} {
 		var inputs []*Checked
-		for _, name := range strings.Fields(c.files) {
+		for name := range strings.FieldsSeq(c.files) {
 			inputs = append(inputs, checked(t, name, files[name]))
 		}
 		plan, err := NewPlan(inputs, []string{c.hint})

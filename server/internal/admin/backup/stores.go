@@ -65,8 +65,8 @@ func (g *groupWriter) state(piece []byte) error {
 	skipped := min(g.skip, len(piece))
 	piece, g.skip = piece[skipped:], g.skip-skipped
 
-	c := raft.Chunk{ChunkRef: raft.ChunkRef{Snapshot: g.ref, Offset: g.offset,
-		Size: uint64(len(piece))}, Data: piece}
+	c := raft.Chunk{Snapshot: g.ref, Offset: g.offset,
+		Size: uint64(len(piece)), Data: piece}
 	g.offset += c.Size
 	return g.write(raft.Write{ID: 1, Chunk: &c})
 }

@@ -23,7 +23,7 @@ var (
 // *.db.example. It reduces HOST:PORT and URLs to their host. It accepts names that only some
 // clients can verify; see Warning.
 func Parse(list string) (names []string, err error) {
-	for _, word := range strings.Fields(strings.ReplaceAll(list, ",", " ")) {
+	for word := range strings.FieldsSeq(strings.ReplaceAll(list, ",", " ")) {
 		domain, wildcard := strings.CutPrefix(word, "*.")
 		hosts, err := authz.HostNames([]string{domain})
 		if err != nil && !strings.Contains(domain, "*") {

@@ -19,7 +19,7 @@ const maxServers = 9
 // hold several, separated by commas or spaces. The error lists every invalid address.
 func ParseAddresses(args []string) (addresses []string, err error) {
 	var errs []error
-	for _, text := range strings.Fields(strings.ReplaceAll(strings.Join(args, " "), ",", " ")) {
+	for text := range strings.FieldsSeq(strings.ReplaceAll(strings.Join(args, " "), ",", " ")) {
 		addr, err := parseAddress(text)
 		isSame := func(other string) bool {
 			if !address.SameHost(addr, other) || port(addr) != port(other) {

@@ -19,7 +19,7 @@ func TestOnlyOthersFilesAreRefused(t *testing.T) {
 		".hidden lost+found lost+found-1": "(lost+found-1)",
 	} {
 		dir := t.TempDir()
-		for _, name := range strings.Fields(files) {
+		for name := range strings.FieldsSeq(files) {
 			if err := os.WriteFile(filepath.Join(dir, name), nil, 0o600); err != nil {
 				t.Fatal(err)
 			}

@@ -12,8 +12,8 @@ import (
 )
 
 func TestEachRotatedFileHasTheHistoryAndTheOldEntries(t *testing.T) {
-	r := Recorder{Path: filepath.Join(t.TempDir(), "a.raftrace"), Last: time.Second}
-	r.Stream = wire.NewRemote(1, func([]byte) {})
+	r := Recorder{Path: filepath.Join(t.TempDir(), "a.raftrace"), Last: time.Second,
+		Stream: wire.NewRemote(1, func([]byte) {})}
 	must := func(err error) {
 		t.Helper()
 		if err != nil {

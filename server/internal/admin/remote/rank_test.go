@@ -13,7 +13,7 @@ import (
 // statusOf returns the status of a server that reaches all the given members.
 func statusOf(id raft.NodeID, commit raft.Index, members ...raft.NodeID) endpoint.View {
 	v := endpoint.View{Address: id.String(),
-		Metadata: wire.Metadata{ID: id, Nodes: []wire.NodeStatus{{ID: id, CommitIndex: commit}}}}
+		ID: id, Nodes: []wire.NodeStatus{{ID: id, CommitIndex: commit}}}
 	for _, member := range members {
 		v.Members = append(v.Members, wire.MemberStatus{ID: member})
 	}

@@ -22,8 +22,7 @@ func (c *Cluster) UsesTLS() bool {
 // TLSFlagError converts a *tlsconfig.FileError into a usage error that names the file's flag. Other
 // errors are returned unchanged.
 func TLSFlagError(err error) error {
-	var file *tlsconfig.FileError
-	if errors.As(err, &file) {
+	if file, ok := errors.AsType[*tlsconfig.FileError](err); ok {
 		return exit.Usagef("--tls-%s %s: %w", file.Part, file.Path, file.Err)
 	}
 	return err

@@ -214,7 +214,7 @@ func (c *collector) ask(ctx context.Context, via string, id raft.NodeID, query s
 	if id != 0 {
 		query += fmt.Sprintf("member=%d", id)
 	}
-	r := report{View: endpoint.View{Address: via}, member: id}
+	r := report{Address: via, member: id}
 	ctx, cancel := context.WithTimeout(ctx, c.remote.Round(gracePeriod).Grace)
 	defer cancel()
 	body, err := c.get(ctx, via, wire.GroupPath(c.group, "/v1/status?"+query))

@@ -61,7 +61,7 @@ func (s *Survey) fetchMissingGroupStatuses(ctx context.Context) {
 	for _, m := range s.Servers {
 		r := c.find(func(r *report) bool { return r.Err == nil && r.member == m.ID })
 		if r != nil && slices.ContainsFunc(r.groups, lacksStatus) {
-			direct := report{View: endpoint.View{Address: m.Address}}
+			direct := report{Address: m.Address}
 			// A member behind a tunnel is unreachable. Its groups are then listed without a status.
 			_ = c.listGroups(ctx, &direct)
 			r.running = direct.running
@@ -152,7 +152,7 @@ func (s *Survey) routesTo(group string) (routes []report) {
 		case lacking == nil:
 			routes = append(routes, r)
 		case lacking.ID == r.ID:
-			routes = append(routes, report{View: endpoint.View{Err: missing}, member: r.ID})
+			routes = append(routes, report{Err: missing, member: r.ID})
 		}
 	}
 	return routes

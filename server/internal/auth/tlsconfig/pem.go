@@ -27,8 +27,7 @@ func readPEM(part, path string) ([]*pem.Block, error) {
 		return nil, &FileError{part, path, errTooLong}
 	}
 	if err != nil {
-		var pathErr *os.PathError
-		if errors.As(err, &pathErr) {
+		if pathErr, ok := errors.AsType[*os.PathError](err); ok {
 			err = pathErr.Err // FileError already includes the path
 		}
 		return nil, &FileError{part, path, err}

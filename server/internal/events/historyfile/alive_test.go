@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -35,7 +34,7 @@ func TestTheLastRecordIsReadBack(t *testing.T) {
 func TestTheBoundsOfADowntime(t *testing.T) {
 	const s = raft.Second
 	record := func(at raft.Time, boot string, uptime raft.Time) AliveRecord {
-		return AliveRecord{At: at, Uptime: sysclock.Uptime{Boot: boot, Elapsed: uptime}}
+		return AliveRecord{At: at, Boot: boot, Elapsed: uptime}
 	}
 	killed, stopped := record(100*s, "a", 50*s), record(100*s, "a", 50*s)
 	stopped.Stopped = true

@@ -11,7 +11,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
-	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -58,7 +57,7 @@ func TestTheAliveRecordOfRelease012IsRead(t *testing.T) {
 	}
 
 	want := AliveRecord{Process: 1799419791, At: 1799419801725836, Stopped: true,
-		Uptime: sysclock.Uptime{Boot: "1399954a-61b2-451d-9e12-f3b8fc408df3", Elapsed: 570615091}}
+		Boot: "1399954a-61b2-451d-9e12-f3b8fc408df3", Elapsed: 570615091}
 	if got := f.ReadAlive(); got != want {
 		t.Errorf("got %+v, want %+v", got, want)
 	}

@@ -150,8 +150,7 @@ func (c *Client) findRoute(ctx context.Context, at, token string, r *request) er
 		c.routes.Store(at, route((*Client).gateway))
 		return gatewayErr
 	}
-	var apiErr *apiError
-	if errors.As(err, &apiErr) {
+	if _, ok := errors.AsType[*apiError](err); ok {
 		return err // the port does serve gRPC
 	}
 	return gatewayErr

@@ -107,9 +107,8 @@ func roundTrip(t http.RoundTripper, r *http.Request) (*http.Response, []byte, er
 	client := http.Client{Transport: t, CheckRedirect: probe.NoRedirect}
 	res, err := client.Do(r)
 	if err != nil {
-		var outer *url.Error // url.Error repeats the URL, which the caller adds itself
-		if errors.As(err, &outer) {
-			err = outer.Err
+		if outer, ok := errors.AsType[*url.Error](err); ok {
+			err = outer.Err // url.Error repeats the URL, which the caller adds itself
 		}
 		return nil, nil, err
 	}

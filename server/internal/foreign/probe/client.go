@@ -139,9 +139,8 @@ func (c *Client) get(ctx context.Context, at, path string, result any, also []in
 
 	res, err := client.Do(r)
 	if err != nil {
-		var outer *url.Error // url.Error repeats the URL, which explain adds itself
-		if errors.As(err, &outer) {
-			err = outer.Err
+		if outer, ok := errors.AsType[*url.Error](err); ok {
+			err = outer.Err // url.Error repeats the URL, which explain adds itself
 		}
 		return err
 	}

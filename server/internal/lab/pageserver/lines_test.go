@@ -35,7 +35,7 @@ func (m *marked) Lines(_ context.Context, q linelog.Query) (linelog.Answer, erro
 func (f *fixture) showMarked() *websocket.Conn {
 	f.Show(Show{
 		Open: func(context.Context) (trace.Source, error) {
-			return &marked{printer: printer{caps: trace.CanFork, closed: f.closed}}, nil
+			return &marked{caps: trace.CanFork, closed: f.closed}, nil
 		},
 		Source: func(file string) (string, bool) { return "secret code", file == "raft.go" },
 		Verdict: &verdict.Verdict{Title: "wrong", Detail: "secret stack", Example: &verdict.Example{},

@@ -53,8 +53,8 @@ func TestTheCommand(t *testing.T) {
 // hashOfRuns builds the program in dir in this process, with the command's cache of machine code,
 // and returns the hash of its first runs.
 func hashOfRuns(t *testing.T, dir, cache string, runs int) string {
-	subject := target.Target{Path: dir}
-	subject.CacheDir = filepath.Join(cache, "raftarium", "lab")
+	subject := target.Target{Path: dir,
+		CacheDir: filepath.Join(cache, "raftarium", "lab")}
 	_, totals := search(t, open(t, subject), uint64(runs))
 	return fmt.Sprintf("%016x", totals.Hash)
 }

@@ -262,8 +262,7 @@ func (s *Service) sendToMember(ctx context.Context, r *http.Request, id raft.Nod
 // forwardError returns the error for a forwarded request that got no response. The status is 503 if
 // the request certainly had no effect, and 504 if its outcome is unknown.
 func forwardError(r *http.Request, sent bool, err error, leader raft.NodeID) error {
-	var known *respond.Problem
-	if errors.As(err, &known) {
+	if known, ok := errors.AsType[*respond.Problem](err); ok {
 		return known
 	}
 	if !sent || authz.IsRead(r) {

@@ -57,9 +57,9 @@ type Sizes struct {
 
 // NewBudget returns a budget without accounts. mib is 1 MiB, except in tests.
 func NewBudget(mib int64) *Budget {
-	return &Budget{Outdated: make(chan struct{}, 1), Sizes: Sizes{Reserve: 8 * mib,
+	return &Budget{Outdated: make(chan struct{}, 1), Reserve: 8 * mib,
 		Segment: 16 * mib, Step: mib, deleteShare: 2 * mib, snapshotShare: 6 * mib,
-		minGain: mib / 8}}
+		minGain: mib / 8}
 }
 
 // SegmentSize returns the length of a group's log segments. A ledger with a small limit gets short

@@ -18,7 +18,7 @@ var one, three = []raft.NodeID{1}, []raft.NodeID{1, 2, 3}
 func openGate(t *testing.T, r wire.Record, text string, edits ...func(*Start, *raft.Status)) *Gate {
 	t.Helper()
 	s := Start{Image: &raft.Image{}, File: New(r.Voters, r.Machine),
-		Settings: Settings{Raft: raft.DefaultConfig(), Dir: "d2", Machine: r.Machine, Wraps: r.Wraps}}
+		Raft: raft.DefaultConfig(), Dir: "d2", Machine: r.Machine, Wraps: r.Wraps}
 	if s.Raft.ID, s.Raft.Members = 2, r.Voters; r.Voters == nil {
 		s.Raft.Members = three
 	}

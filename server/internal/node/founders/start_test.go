@@ -11,7 +11,7 @@ import (
 func TestTheVotersOfAnOlderDirectoryAreRecordedOnlyIfTheLogProvesThem(t *testing.T) {
 	const served, embedded = "S1\nS2\nS3\nkv\n", "\n"
 	noop := []raft.Entry{{Index: 1, Term: 1, Kind: raft.EntryNoop}}
-	snapshot := raft.SnapshotRef{Mark: raft.Mark{Index: 9, Term: 1},
+	snapshot := raft.SnapshotRef{Index: 9, Term: 1,
 		Config: (&raft.Configuration{Voters: three}).Pack()}
 	for name, test := range map[string]struct {
 		file  string

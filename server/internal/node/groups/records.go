@@ -38,10 +38,10 @@ func (g *group) openGate(st store.Store, im *raft.Image) (err error) {
 	n.MachineType = loop.MachineTypeOf(g.machine)
 	_, isKV := g.machine.(*machine.KV)
 	bodies := store.Bodies{Store: st}
-	start := founders.Start{Image: im, Whole: bodies.Whole, Settings: founders.Settings{
+	start := founders.Start{Image: im, Whole: bodies.Whole,
 		Raft: n.Raft, Dir: n.Dir, Machine: n.MachineType.BackupName, Wraps: n.MachineType.Wraps,
 		Wrapped: !isKV, Marker: g.marker, Name: g.name, Additional: n.First != nil,
-		FromCatalog: n.First != nil && n.First.MachineType.Name == "kv"}}
+		FromCatalog: n.First != nil && n.First.MachineType.Name == "kv"}
 	if n.Dir != "" {
 		if start.File, err = founders.Read(n.FS, n.Dir, start.Machine); err != nil {
 			return err

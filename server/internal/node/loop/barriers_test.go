@@ -4,7 +4,6 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 )
 
 func TestBarriersShareOnlyARequestThatStartsAfterTheirCalls(t *testing.T) {
@@ -17,7 +16,7 @@ func TestBarriersShareOnlyARequestThatStartsAfterTheirCalls(t *testing.T) {
 			t.Fatalf("%d requests were submitted, want %d", len(letters), requests)
 		}
 		for _, l := range letters {
-			n.sendReply(&l.requests[0], Reply{Answered: trace.Answered{Index: index}})
+			n.sendReply(&l.requests[0], Reply{Index: index})
 		}
 		for i, b := range callers {
 			if b.Reply.Index != index {

@@ -72,10 +72,10 @@ func (c *cutSets) active(self raft.NodeID, now time.Time) (cuts []wire.CutLink) 
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for _, id := range c.permanent.To {
-		cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: self, To: id}})
+		cuts = append(cuts, wire.CutLink{From: self, To: id})
 	}
 	for _, id := range c.permanent.From {
-		cuts = append(cuts, wire.CutLink{Direction: wire.Direction{From: id, To: self}})
+		cuts = append(cuts, wire.CutLink{From: id, To: self})
 	}
 	for d, deadline := range c.expiring(self) {
 		if left := deadline.Sub(now); left > 0 {

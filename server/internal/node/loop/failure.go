@@ -34,7 +34,7 @@ func (n *Node) failBecause(why raft.Reason, err error) {
 	}
 	n.host.RefuseHeld(why)
 	for ref, a := range n.waiting {
-		n.sendReply(a, Reply{Answered: trace.Answered{Outcome: raft.OutcomeUnknown, Why: why}})
+		n.sendReply(a, Reply{Outcome: raft.OutcomeUnknown, Why: why})
 		delete(n.waiting, ref)
 	}
 	n.flush()

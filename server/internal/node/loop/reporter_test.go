@@ -121,7 +121,7 @@ func TestTheLogTellsWhatTakesTooLong(t *testing.T) {
 	}
 	r.turns.next = time.Time{} // reset the rate limiter
 	r.observeTurn(&w, 9)
-	ref := raft.SnapshotRef{Mark: raft.Mark{Index: 7}, Size: 99}
+	ref := raft.SnapshotRef{Index: 7, Size: 99}
 	r.snapshotSaved(&ref, 1234*time.Microsecond, 98765*time.Microsecond)
 	busy := `"the node was busy for longer than a heartbeat" node=S1 took=1\S*s messages=2 requests=3 ` +
 		`applied=4 snapshot=40ms`

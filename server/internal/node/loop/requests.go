@@ -39,7 +39,7 @@ type Reply struct {
 }
 
 func refusal(why raft.Reason) Reply {
-	return Reply{Answered: trace.Answered{Outcome: raft.OutcomeRefused, Why: why}}
+	return Reply{Outcome: raft.OutcomeRefused, Why: why}
 }
 
 // MaxTracedValue is how many bytes of a request's value are included in trace events.

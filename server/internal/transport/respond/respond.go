@@ -71,12 +71,10 @@ func NotAllowed(r *http.Request, what, allowed string) *Problem {
 // ProblemOf returns the Problem that err wraps. Other errors become status 500, or status 413 if
 // the request body was too large.
 func ProblemOf(err error) *Problem {
-	var p *Problem
-	if errors.As(err, &p) {
+	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
 	}
-	var large *http.MaxBytesError
-	if errors.As(err, &large) {
+	if large, ok := errors.AsType[*http.MaxBytesError](err); ok {
 		return &Problem{Status: http.StatusRequestEntityTooLarge,
 			Text: "the body is longer than the " + strconv.FormatInt(large.Limit, 10) +
 				" bytes allowed"}

@@ -54,7 +54,7 @@ func startRecorder(t *testing.T, endpoints []*server.Server) *recorder {
 	r := &recorder{t: t, path: filepath.Join(dir, "r.raftrace"), stop: stop, done: make(chan struct{})}
 	go func() {
 		defer close(r.done)
-		record := recording.Recorder{Path: r.path, Watcher: remote.Watcher{Cluster: cluster, Log: r}}
+		record := recording.Recorder{Path: r.path, Cluster: cluster, Log: r}
 		r.err = record.Record(ctx)
 	}()
 	t.Cleanup(func() { <-r.done })

@@ -35,8 +35,7 @@ func sampleEntry(track Track) (box, error) {
 	}
 	const dpi, depth = 72 * fixedOne, 24
 	entry := newBox(&mp4.VisualSampleEntry{
-		SampleEntry: mp4.SampleEntry{AnyTypeBox: mp4.AnyTypeBox{Type: mp4.BoxTypeAvc1()},
-			DataReferenceIndex: 1},
+		Type: mp4.BoxTypeAvc1(), DataReferenceIndex: 1,
 		Width: uint16(track.Width), Height: uint16(track.Height),
 		Horizresolution: dpi, Vertresolution: dpi, FrameCount: 1, Depth: depth, PreDefined3: -1,
 	}, box{kind: mp4.BoxTypeAvcC(), raw: config})

@@ -49,7 +49,7 @@ func sampleTiming(track Track) ([]box, error) {
 	times = append(times, times[0]+track.DurationMillis)
 
 	durations := &mp4.Stts{}
-	shifts := &mp4.Ctts{FullBox: mp4.FullBox{Version: 1}} // version 1 allows negative offsets
+	shifts := &mp4.Ctts{Version: 1} // version 1 allows negative offsets
 	for i, s := range track.Samples {
 		duration := times[i+1] - times[i]
 		if duration <= 0 {

@@ -40,7 +40,7 @@ func TestApplyMessagesOfAllYearsAreRead(t *testing.T) {
 		{old{Index: 2}, "command 2 <nil>"},
 		{old{Index: 2, UseSnapshot: true, Snapshot: data}, "other [[7]]"},
 		{old{Command: "snapshot"}, "other [[]]"},
-		{extended{old: old{Index: 2, Command: 101}}, "command 2 101"},
+		{extended{Index: 2, Command: 101}, "command 2 101"},
 		{&middle{true, 101, 2}, "command 2 101"},
 		{middle{false, 101, 2}, "other []"},
 		{middle{false, data, 2}, "other [[7]]"},

@@ -7,6 +7,7 @@ import (
 	"path"
 	"reflect"
 	"runtime"
+	"slices"
 )
 
 // The course's labgob warns of two mistakes that make gob lose data silently. This file detects the
@@ -46,10 +47,8 @@ func OnWarning(declarations [][2]string, f func(text string)) {
 }
 
 func warn(w warning) {
-	for _, earlier := range warned {
-		if earlier == w {
-			return
-		}
+	if slices.Contains(warned, w) {
+		return
 	}
 	warned = append(warned, w)
 	if onWarning != nil {
