@@ -26,7 +26,7 @@ var textSources = []string{"internal", "raft", "scripts/build-wasm", "internal/l
 var notSources = []string{"internal/testenv/statustest", "viz/internal/momenttest",
 	"static/features/languages/texts"}
 
-// externalTexts holds the rows for texts that come from recordings, older servers and libraries.
+// externalTexts holds the rows for texts that come from recordings and libraries.
 const externalTexts = "features/languages/texts/external.txt"
 
 var (

@@ -1,7 +1,6 @@
 package dialect
 
 import (
-	"encoding/json"
 	"slices"
 	"strings"
 	"testing"
@@ -109,13 +108,6 @@ func TestRepliesWithoutInReplyToAreNoRequests(t *testing.T) {
 	}
 }
 
-func parseMapping(text []byte) (m Mapping, err error) {
-	if err := json.Unmarshal(text, &m); err != nil {
-		return nil, err
-	}
-	return m, m.Validate()
-}
-
 func TestAMappingNamesWhatWasNotRecognised(t *testing.T) {
 	samples := trial(t, "push")
 	d := Calibrate(samples, []int64{101}, nil)
@@ -123,10 +115,10 @@ func TestAMappingNamesWhatWasNotRecognised(t *testing.T) {
 		t.Fatalf("an unknown type was read: %+v", d)
 	}
 	draft := string(d.Draft())
-	if _, err := parseMapping([]byte(draft)); err != nil || !strings.Contains(draft, `"push"`) {
+	if _, err := ParseMapping([]byte(draft)); err != nil || !strings.Contains(draft, `"push"`) {
 		t.Fatalf("%v in the draft %s", err, draft)
 	}
-	given, err := parseMapping([]byte(`{"push": {"is": "append", "term": "term",
+	given, err := ParseMapping([]byte(`{"push": {"is": "append", "term": "term",
 		"prevIndex": "prev_index", "prevTerm": "prev_term", "entries": "log", "entryTerm": "term",
 		"commit": "commit", "reply": {"term": "term", "ok": "err", "yes": 1}}}`))
 	if err != nil {
@@ -139,12 +131,18 @@ func TestAMappingNamesWhatWasNotRecognised(t *testing.T) {
 
 func TestMistakesInAMappingAreNamed(t *testing.T) {
 	for text, want := range map[string]string{
+		`[]`:                                 "not a JSON object",
+		`{"a": {"is": "vote", "trm": "t"}}`:  `"trm" within "/a"`,
+		`{"a": {"is": "vote", "term": 1}}`:   `"/a/term"`,
+		`{"a": {"is": "vote",}}`:             `within "/a" after offset 19`,
+		`{"a": {"is": "other"}} {}`:          "after top-level value",
+		`{"a": {"IS": "vote"}}`:              `"term" is missing`,
 		`{"a": {"is": "ballot"}}`:            `"is" must be`,
 		`{"a": null}`:                        `"is" must be`,
 		`{"a": {"is": "vote"}}`:              `"term" is missing`,
 		`{"a": {"is": "vote", "term": "?"}}`: `"term" is still "?"`,
 	} {
-		if _, err := parseMapping([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ParseMapping([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", text, err, want)
 		}
 	}

@@ -2,6 +2,8 @@ package dialect
 
 import (
 	"encoding/json"
+	"encoding/json/jsontext"
+	jsonv2 "encoding/json/v2"
 	"fmt"
 	"maps"
 	"slices"
@@ -62,8 +64,18 @@ type ReplyShape struct {
 // placeholder marks a field in a draft mapping file that the user must fill in.
 const placeholder = "?"
 
-// Validate returns an error if a mapping that a user has written is incomplete or invalid.
-func (m Mapping) Validate() error {
+// ParseMapping decodes and validates a mapping file.
+func ParseMapping(text []byte) (Mapping, error) {
+	var m Mapping
+	err := jsonv2.Unmarshal(text, &m, jsonv2.RejectUnknownMembers(true),
+		jsonv2.MatchCaseInsensitiveNames(true), jsontext.AllowDuplicateNames(true))
+	if err != nil {
+		return nil, fmt.Errorf("not a JSON object with a shape for each message type: %w", err)
+	}
+	return m, m.validate()
+}
+
+func (m Mapping) validate() error {
 	for _, name := range slices.Sorted(maps.Keys(m)) {
 		if err := m[name].validate(); err != nil {
 			return fmt.Errorf("message type %q: %w", name, err)

@@ -57,7 +57,7 @@ func TestAMajorityIsNeededToCommit(t *testing.T) {
 }
 
 // mockTunnel returns a connection to a mock of S1, whose peers S2 and S3 have addresses that do not
-// work from here. Like release 0.3, the mock does not forward status requests. unreachable is why
+// work from here. The mock does not forward status requests. unreachable is why
 // S1 has no connection to its peers, or "".
 func mockTunnel(t *testing.T, leader raft.NodeID, unreachable string) *mockConnection {
 	blocked := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {

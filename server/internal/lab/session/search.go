@@ -4,8 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json/jsontext"
-	"encoding/json/v2"
 	"errors"
 	"fmt"
 	"slices"
@@ -182,22 +180,10 @@ func (o *Options) readMapping() (dialect.Mapping, error) {
 	}
 	var mapping dialect.Mapping
 	if err == nil {
-		mapping, err = parseMapping(text)
+		mapping, err = dialect.ParseMapping(text)
 	}
 	if err != nil {
 		return nil, exit.Usagef("--mapping %s: %w", o.Mapping, err)
 	}
 	return mapping, nil
-}
-
-// parseMapping decodes and validates a mapping file. It is not in package dialect, because the web
-// UI's lab links that package and is built without encoding/json/v2.
-func parseMapping(text []byte) (dialect.Mapping, error) {
-	var mapping dialect.Mapping
-	err := json.Unmarshal(text, &mapping, json.RejectUnknownMembers(true),
-		json.MatchCaseInsensitiveNames(true), jsontext.AllowDuplicateNames(true))
-	if err != nil {
-		return nil, fmt.Errorf("not a JSON object with a shape for each message type: %w", err)
-	}
-	return mapping, mapping.Validate()
 }

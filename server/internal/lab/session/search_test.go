@@ -2,7 +2,6 @@ package session
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
@@ -33,20 +32,5 @@ func TestTheRepeatCommandCanBePastedIntoAShell(t *testing.T) {
 	s.Target.Env = []string{"A=b c"}
 	if got := s.repeatCommand(7); got != "raftarium lab --seed 7 --env 'A=b c' -- node 'my raft.js'" {
 		t.Errorf("got %s", got)
-	}
-}
-
-func TestAnErrorInAMappingNamesTheFieldOrThePlace(t *testing.T) {
-	for text, want := range map[string]string{
-		`[]`:                                "not a JSON object",
-		`{"a": {"is": "vote", "trm": "t"}}`: `"trm" within "/a"`,
-		`{"a": {"is": "vote", "term": 1}}`:  `"/a/term"`,
-		`{"a": {"is": "vote",}}`:            `within "/a" after offset 19`,
-		`{"a": {"is": "other"}} {}`:         "after top-level value",
-		`{"a": {"IS": "vote"}}`:             `"term" is missing`,
-	} {
-		if _, err := parseMapping([]byte(text)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%s: got %v, want %q", text, err, want)
-		}
 	}
 }

@@ -121,7 +121,7 @@ func TestQueuedRequestsFailWithErrUnsent(t *testing.T) {
 	}
 }
 
-func TestAnOlderServerHasNoPipe(t *testing.T) {
+func TestAProxyWithoutWebsocketsHasNoPipe(t *testing.T) {
 	s := httptest.NewServer(http.NotFoundHandler())
 	defer s.Close()
 	client := &http.Client{Transport: &http.Transport{}}
