@@ -84,7 +84,8 @@
 //  2. Run the released binary to write a recording and a sample of each new format. Save them as
 //     testdata/VERSION.tar.gz, describe them above, add the version to samples_test.go, and add a
 //     test that opens them.
-//  3. In FORMATS.md, add the release and name it in the rows marked "unreleased".
+//  3. Add the release to docs/compatibility.md, and name it in the rows of FORMATS.md that are
+//     marked "unreleased".
 //  4. Add the new programs of its manual to programs_test.go, and remove the upgrade steps that the
 //     tests apply there. Add the manual's new names to testdata/names and testdata/programs.
 //  5. Record its commands and flags:

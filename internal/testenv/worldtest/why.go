@@ -15,7 +15,8 @@ import (
 func Why(s *trace.State) (title, text, section string) {
 	a := assessment.Of(s)
 	answer := status.Subtitle(a, false)
-	if section = answer.Sections(); a.Guarantees.Broken() {
+	section = answer.Sections()
+	if a.Guarantees.Broken() {
 		section = a.Guarantees.Violation.Section
 	}
 	return answer.Title.Title(), answer.Text(), section
