@@ -136,7 +136,7 @@ func assumptions(p *Position) string {
 			p.FirstIndex(1))
 	}
 	if len(p.Down) > len(p.Gone) {
-		text += " " + fmt.Sprintf("A server that is down keeps its log, and may come back.")
+		text += " A server that is down keeps its log, and may come back."
 	}
 	return text
 }

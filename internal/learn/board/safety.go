@@ -33,8 +33,8 @@ type Unsafe struct {
 func (a *Analysis) findSafeEntries(p *Position) {
 	if len(p.Logs)-len(p.Gone) < facts.Majority(len(p.Logs)) {
 		a.SafeWhy = fmt.Sprintf("Only %d of %d servers remain, so no server can win again.",
-			len(p.Logs)-len(p.Gone), len(p.Logs)) + " " +
-			fmt.Sprintf("Entries that only the other servers had are lost.")
+			len(p.Logs)-len(p.Gone), len(p.Logs)) +
+			" Entries that only the other servers had are lost."
 		return
 	}
 	var safe Log
@@ -51,9 +51,8 @@ func (a *Analysis) findSafeEntries(p *Position) {
 		p.LastIndex(len(safe)), p.NameList(holders)) + " " + fmt.Sprintf("Safe does not mean "+
 		"committed: for that, a leader must count a majority for an entry of its own term.")
 	if len(facts.Select(holders, p.IsDown)) == len(holders) {
-		a.SafeWhy += " " + fmt.Sprintf(
-			"These servers are down, so it is lost if none comes back.") +
-			" " + fmt.Sprintf("Write “gone” after a server that never will.")
+		a.SafeWhy += " These servers are down, so it is lost if none comes back." +
+			" Write “gone” after a server that never will."
 	}
 }
 

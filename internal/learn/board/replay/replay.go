@@ -168,7 +168,7 @@ func (d *director) reachTerm(p *board.Position) {
 	text := fmt.Sprintf("%v campaigns in term %d, but crashes before it is elected.",
 		d.labels.Name(id), p.OwnTerm(p.Term()))
 	if !p.IsDown(id) {
-		text += " " + fmt.Sprintf("It restarts as a follower.")
+		text += " It restarts as a follower."
 	}
 	d.caption(d.cluster.Now(), id.String(), text)
 	d.run(candidateTimeout)
