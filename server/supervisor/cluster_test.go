@@ -166,7 +166,7 @@ func (c *life) proposals(t *testing.T) {
 		c.v.must(trace.Command{Kind: trace.CommandPropose, Key: key, Value: "by " + key})
 		c.p.awaitValue(strings.ReplaceAll(url.PathEscape(key), ".", "%2E"), "by "+key)
 	}
-	follower := c.v.leader(0)%3 + 1
+	follower := c.v.follower()
 	c.v.must(trace.Command{Kind: trace.CommandPropose, Node: follower, Key: "f", Value: "1"})
 	c.p.awaitValue("f", "1")
 	c.v.awaitReceipt("put f=1 confirmed")
@@ -182,7 +182,7 @@ func (c *life) proposals(t *testing.T) {
 // snapshotInstall compacts the logs while a server is down, so that it needs the leader's snapshot.
 func (c *life) snapshotInstall(t *testing.T) {
 	v := c.v
-	down := v.leader(0)%3 + 1
+	down := v.follower()
 	v.must(trace.Command{Kind: trace.CommandKill, Node: down})
 	c.p.put("missed", "1")
 	leader := v.leader(down)

@@ -54,7 +54,7 @@ func TestANodeWithATornLogCatchesUp(t *testing.T) {
 		p.put("x", "acknowledged")
 	}
 	v.equal()
-	for _, id := range []raft.NodeID{v.leader(0), v.leader(0)%3 + 1} {
+	for _, id := range []raft.NodeID{v.leader(0), v.follower()} {
 		boot := v.node(id).Boot
 		v.must(trace.Command{Kind: trace.CommandKill, Node: id})
 		p.spoil(id)

@@ -8,8 +8,14 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// follower reads until a node leads, and gives another.
-func (v *page) follower() raft.NodeID { return v.leader(0)%3 + 1 }
+// follower waits for a leader, and returns another server after its start has reached the viewer.
+// The third server can start after the first election. A test that noted its boot number before
+// then would take its first start for a restart.
+func (v *page) follower() raft.NodeID {
+	id := v.leader(0)%3 + 1
+	v.until("the follower has started", func() bool { return v.node(id).Boot > 0 })
+	return id
+}
 
 // TestVotesAreSeenToBeKeptOverARestart kills a process and lets it come back: its viewers are told
 // the end, the start and all that follows, so that what it had saved is held against what it comes
