@@ -1,6 +1,6 @@
 package sequencesvg
 
-// This file writes XML. The web UI links this package, so it avoids encoding/xml.
+// This file writes XML. It avoids encoding/xml, which would enlarge the web UI's download.
 
 import (
 	"strconv"

@@ -30,8 +30,8 @@ func withoutLongValue(result []byte) []byte {
 	return append([]byte{result[0] | flagOmitted, 0}, rest...)
 }
 
-// dropLongValues removes the long values that came from a snapshot. Releases up to 0.3 stored them,
-// and so did later ones while such a server was a member.
+// dropLongValues removes values longer than MaxCachedValue from restored sessions. Releases up to
+// 0.3 stored them in snapshots, as did later releases while any member ran 0.3 or older.
 func (kv *KV) dropLongValues() {
 	var ids, shortened [][]byte
 	kv.sessions.ascend(nil, func(id, b []byte) bool {

@@ -228,7 +228,7 @@ func ship(o options) error {
 		}
 	}
 
-	// This comes last, because a site needs the uncompressed programs too.
+	// Delete the uncompressed WebAssembly files last, because a static site needs them too.
 	if o.release {
 		return removeUncompressed(filepath.Join(o.root, "static", "dist"))
 	}

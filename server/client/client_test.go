@@ -231,7 +231,8 @@ func TestWritesGoOnThroughAFailOver(t *testing.T) {
 	}
 }
 
-// fake is a server behind a proxy without websockets. It answers as it is told, and counts.
+// fake is a server behind a proxy without websockets. It sends the configured responses, and
+// counts the requests.
 func fake(t *testing.T, answers func(n int64, w http.ResponseWriter, r *http.Request)) (
 	*client.Client, *atomic.Int64) {
 	t.Helper()

@@ -62,8 +62,8 @@ func (h *Hub) cutsLostAtStart(id raft.NodeID) (healed []trace.LinkSet) {
 	return healed
 }
 
-// takeCuts updates the links from a server's key frame. It publishes no events, because the times
-// of these changes are unknown.
+// takeCuts updates which network links are cut from a server's key frame. It publishes no events,
+// because the times of these changes are unknown.
 func (h *Hub) takeCuts(id raft.NodeID, links []trace.LinkState, restarted bool) {
 	var changes []trace.LinkSet
 	if restarted {

@@ -1,6 +1,6 @@
 // Package worldtest describes and explains a cluster's state for tests.
 //
-// [Why], [Explain] and the like return what internal/explain reports for an assessment of the state
-// alone, which knows neither the run's settings nor its earlier events. [Describe] prints a state
-// for failure messages and comparisons.
+// [Why], [Explain] and the like return internal/explain's diagnosis of a state. They use neither
+// the run's settings nor its earlier events. [Describe] prints a state for failure messages and
+// comparisons.
 package worldtest

@@ -77,8 +77,8 @@ func (g *Gate) Meet(id raft.NodeID, incarnation uint32, record *wire.Record) {
 	}
 	p, hasData := &g.peers[i], record != nil && record.HasData
 	if p.incarnation == incarnation && p.record != nil && p.record.HasData && !hasData {
-		// A running process never loses its entries. The peer has omitted the record from a hello
-		// that was too large, or has read it before the one that it sent on another connection.
+		// A running process never loses its entries, so ignore this record. Either the peer omitted
+		// it from an oversized hello, or it is older than one that arrived on another connection.
 		return
 	}
 	p.incarnation, p.record = incarnation, record

@@ -13,8 +13,8 @@ import (
 // of all releases with a lower level, so such a member has at least this level once it takes part.
 const Min = 4
 
-// TooOld is the problem of a member that cannot apply the log of a group.
-const TooOld = "its version is too old for the cluster's data, so it receives none; upgrade it"
+// TooOld is the message for a member that cannot apply the log of a group.
+const TooOld = "its version is too old for the cluster's data, so it receives no entries; upgrade it"
 
 // remedy returns what to do about a member that keeps a group below a level. why is the reason that
 // host.Blocker returned.

@@ -58,7 +58,7 @@ func (n *Node) publishLevel() {
 	}
 }
 
-// reviewLevels lets a leader log the members that have become too old for the group.
+// reviewLevels logs an error on the leader for each member that has become too old for the group.
 func (n *Node) reviewLevels() {
 	if n.now < n.levels.nextReview {
 		return

@@ -66,7 +66,7 @@ func FuzzLines(f *testing.F) {
 			}
 		}
 
-		// Later lines must not overwrite the keys and values that the caller has kept.
+		// Decoding a line must not overwrite the keys and values of earlier lines.
 		if got, want := fmt.Sprint(decoded), fmt.Sprint(slices.Concat(entries...)); got != want {
 			t.Errorf("decoded %s, want %s", got, want)
 		}
