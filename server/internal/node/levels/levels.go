@@ -14,7 +14,7 @@ import (
 const Min = 4
 
 // TooOld is the message for a member that cannot apply the log of a group.
-const TooOld = "its version is too old for the cluster's data, so it receives no entries; upgrade it"
+const TooOld = "its version is too old for the cluster's data, so it gets no data; upgrade it"
 
 // remedy returns what to do about a member that keeps a group below a level. why is the reason that
 // host.Blocker returned.
