@@ -102,7 +102,6 @@ func sampleSources(t *testing.T, name string, method reflect.Type) (args []refle
 		func() map[raft.NodeID]uint32 { return map[raft.NodeID]uint32{2: 0} },
 	}
 	for wanted := range method.Ins() {
-		wanted := wanted
 		found := slices.IndexFunc(sources, func(s any) bool { return reflect.TypeOf(s) == wanted })
 		if found < 0 {
 			t.Fatalf("%s needs a %v; add one to sampleSources", name, wanted)
