@@ -30,13 +30,14 @@ func TestOnlyTheCheckFailsIfADownloadExceedsItsBudget(t *testing.T) {
 		"dist/kit-0.wasm": 1_500_000, "dist/film-0.wasm": 1_500_000, "dist/ask/index.json": 1_500_000,
 		"features/dare/dare.css": 1_500_000} {
 		for _, size := range []int{budget, budget + 1} {
-			root := page(t, map[string]string{name: strings.Repeat("x", size)})
-			o := options{root: root, cache: t.TempDir(), release: true}
+			files := map[string]string{name: strings.Repeat("x", size)}
+			o := options{root: page(t, files), cache: t.TempDir(), release: true}
 			if err := ship(o); err != nil {
 				t.Errorf("building %s with %d bytes: %v", name, size, err)
 			}
 
-			o.checkBudgets = true
+			// The first build has deleted the uncompressed WebAssembly files.
+			o.root, o.checkBudgets = page(t, files), true
 			err := ship(o)
 			reportsExcess := err != nil && strings.Contains(err.Error(), "1 bytes over the budget")
 			if (size > budget && !reportsExcess) || (size <= budget && err != nil) {
