@@ -44,7 +44,7 @@ func manual(docsDir string) ([]file, error) {
 	return files, nil
 }
 
-// manualSources returns the files of manual under their paths in the repository.
+// manualSources returns the documentation files to ship, named by their paths in the repository.
 func manualSources() ([]file, error) {
 	top, err := read(
 		source{"CHANGELOG.md", "CHANGELOG.md", 0o644},

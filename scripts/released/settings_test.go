@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-// Certificates expire, so the test puts the released settings beside new ones.
+// Certificates expire, so the test uses the settings files of 0.8 with newly issued certificates.
 func TestSettingsOfRelease08FindTheirFiles(t *testing.T) {
 	t.Parallel()
 	dir, samples := t.TempDir(), filepath.Join(unpack(t, "0.8"), "settings")
@@ -82,8 +82,8 @@ func TestInitFolderOfRelease012OpensWhole(t *testing.T) {
 	run(t, "put", config, "new", "written by this version")
 }
 
-// completeInitFolder gives the sample in dir new addresses and credentials. It takes nothing else
-// from today's 'raftarium init', so that the folder has only the files that 0.12 created.
+// completeInitFolder replaces the addresses and credentials of the sample in dir. It copies nothing
+// else from today's 'raftarium init', so that the folder has only the files that 0.12 created.
 func completeInitFolder(t *testing.T, dir string, addresses []string) {
 	t.Helper()
 	fresh := t.TempDir()

@@ -8,7 +8,7 @@ func TestAGroupNeedsAConfirmationOnlyIfNoFounderSurvivedUntilTheUpgrade(t *testi
 		replace + ", upgrade-from-0.8, add-group":      1,
 		"upgrade-from-0.8, " + replace + ", add-group": 0,
 		replace + ", add-group":                        0,
-		// A founder that returns with an empty directory does not know the earlier groups.
+		// An initial voter that restarts with an empty directory does not know the earlier groups.
 		"start S2 list=founders, add S2, start S3 list=founders, add S3, wipe S1, " +
 			"upgrade-from-0.8, start S1 list=founders, restart S1, add-group": 1,
 	} {
