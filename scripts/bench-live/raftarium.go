@@ -89,11 +89,15 @@ func (r *raftarium) status(ctx context.Context, server int) (st wire.Metadata, e
 	if err != nil {
 		return st, err
 	}
+	req.Header.Set("Authorization", "Bearer "+r.token)
 	resp, err := http.DefaultClient.Do(req)
 	if err != nil {
 		return st, err
 	}
 	defer resp.Body.Close()
+	if resp.StatusCode != http.StatusOK {
+		return st, fmt.Errorf("reading the status: the server responded with %s", resp.Status)
+	}
 	if err := json.NewDecoder(resp.Body).Decode(&st); err != nil {
 		return st, fmt.Errorf("reading the status: %w", err)
 	}
