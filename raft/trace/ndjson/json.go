@@ -6,7 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"unicode/utf8"
+	"strings"
 )
 
 // This file uses jsontext instead of encoding/json, which would enlarge the WebAssembly program
@@ -104,32 +104,15 @@ func items(d *jsontext.Decoder) ([]any, error) {
 	return list, err
 }
 
-const hexDigits = "0123456789abcdef"
+// escapeSeparators escapes the two Unicode separators at which JavaScript would end a line.
+var escapeSeparators = strings.NewReplacer("\u2028", `\u2028`, "\u2029", `\u2029`)
 
-// AppendText appends a text as JSON. What is no UTF-8 in it becomes the replacement character.
+// AppendText appends a text as a JSON string. Invalid UTF-8 becomes the replacement character.
 func AppendText(b []byte, s string) []byte {
-	b = append(b, '"')
-	for _, r := range s {
-		switch {
-		case r == '"' || r == '\\':
-			b = append(b, '\\', byte(r))
-		case r == '\n':
-			b = append(b, '\\', 'n')
-		case r == '\r':
-			b = append(b, '\\', 'r')
-		case r == '\t':
-			b = append(b, '\\', 't')
-		case r == '\b':
-			b = append(b, '\\', 'b')
-		case r == '\f':
-			b = append(b, '\\', 'f')
-		case r < ' ':
-			b = append(b, '\\', 'u', '0', '0', hexDigits[r>>4], hexDigits[r&15])
-		case r == 0x2028 || r == 0x2029: // which end lines in JavaScript
-			b = append(b, '\\', 'u', '2', '0', '2', hexDigits[r&15])
-		default:
-			b = utf8.AppendRune(b, r)
-		}
+	start := len(b)
+	b, _ = jsontext.AppendQuote(b, s) // the only error reports that replacement
+	if strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
+		b = append(b[:start], escapeSeparators.Replace(string(b[start:]))...)
 	}
-	return append(b, '"')
+	return b
 }

@@ -6,7 +6,9 @@
 package ndjson
 
 import (
+	"bufio"
 	"bytes"
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -51,16 +53,22 @@ func (n *Writer) line() error {
 	return nil
 }
 
+// maxLine is the size of the longest line that a Reader accepts, in bytes.
+const maxLine = 64 << 20
+
 // Reader reads a trace.
 type Reader struct {
-	lines  lines
+	lines  *bufio.Scanner
+	line   int // the number of the last line that was read, from 1
 	header trace.Header
 }
 
 // NewReader reads the header. A trace of another major version is refused. What r gives is UTF-8
 // without a byte-order mark: package textfile makes that of what editors save.
 func NewReader(r io.Reader) (*Reader, error) {
-	n := &Reader{lines: lines{r: r}}
+	n := &Reader{lines: bufio.NewScanner(r)}
+	n.lines.Buffer(nil, maxLine+len("\n"))
+
 	s, err := n.next()
 	if errors.Is(err, io.EOF) {
 		err = fmt.Errorf("ndjson: line 1: %w", io.ErrUnexpectedEOF)
@@ -103,25 +111,33 @@ func (n *Reader) check(s *scanner, err error) error {
 		err = s.err
 	}
 	if err != nil {
-		return fmt.Errorf("ndjson: line %d: %w", n.lines.n, err)
+		return fmt.Errorf("ndjson: line %d: %w", n.line, err)
 	}
 	return nil
 }
 
-// next reads a line that is not empty.
+// next reads a line that is not empty. It returns io.EOF after the last line.
 func (n *Reader) next() (*scanner, error) {
-	for {
-		line, err := n.lines.next()
-		if err != nil {
-			return nil, err
-		}
+	for n.lines.Scan() {
+		n.line++
+		line := n.lines.Bytes()
 		if len(bytes.TrimSpace(line)) == 0 {
 			continue
 		}
+
 		m, err := object(line)
 		if err != nil {
-			return nil, fmt.Errorf("ndjson: line %d: %w", n.lines.n, err)
+			// After a read error, the Scanner still returns the incomplete line.
+			return nil, fmt.Errorf("ndjson: line %d: %w", n.line, cmp.Or(n.lines.Err(), err))
 		}
 		return &scanner{stack: []frame{{object: m}}}, nil
 	}
+
+	switch err := n.lines.Err(); {
+	case errors.Is(err, bufio.ErrTooLong):
+		return nil, fmt.Errorf("ndjson: line %d is longer than %d bytes", n.line+1, maxLine)
+	case err != nil:
+		return nil, fmt.Errorf("ndjson: read line %d: %w", n.line+1, err)
+	}
+	return nil, io.EOF
 }

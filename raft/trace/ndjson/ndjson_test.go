@@ -180,6 +180,11 @@ func TestLinesAreFoundHoweverTheyAreRead(t *testing.T) {
 	if err == nil || err.Error() != "ndjson: read line 1: disk gone" {
 		t.Errorf("got %v", err)
 	}
+	_, err = ndjson.NewReader(io.MultiReader(bytes.NewReader(b[:10]),
+		iotest.ErrReader(errors.New("disk gone"))))
+	if err == nil || err.Error() != "ndjson: line 1: disk gone" {
+		t.Errorf("a read error within a line: got %v", err)
+	}
 }
 
 func FuzzRead(f *testing.F) {
