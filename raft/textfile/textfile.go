@@ -35,7 +35,7 @@ func decode(b []byte, truncated bool) ([]byte, error) {
 	if truncated {
 		text = bytes.TrimRight(text, "\ufffd") // also matches invalid UTF-8
 	}
-	if bytes.ContainsRune(text, '\r') { // avoids copying a large recording
+	if bytes.ContainsRune(text, '\r') { // saves two copies of a large recording
 		text = bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n"))
 		text = bytes.ReplaceAll(text, []byte("\r"), []byte("\n"))
 	}

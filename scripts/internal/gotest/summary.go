@@ -112,7 +112,7 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	}
 	if s.everyPackage {
 		fmt.Fprintf(w, "Of those, 'make check PARTS=slow' runs %d, and also these packages, which "+
-			"were left out: %s.\n'make check' adds the race detector, earlier releases, "+
+			"were left out: %s.\n'make check' adds the race detector, upgrades, "+
 			"packaging, Wine, and all browser tests.\n", s.deferred, strings.Join(s.omitted, ", "))
 	}
 
