@@ -146,3 +146,19 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 		}
 	}
 }
+
+// A server of 0.9 reports a working connection to a peer that refuses it.
+func TestStatusNamesAMemberWhoseReleaseIsRefused(t *testing.T) {
+	upgraded := statusOf(1, 0, 2, 20, 1, 2, 3)
+	upgraded.Members = []wire.MemberStatus{{Unreachable: errcode.PeerOutdated}}
+	all := statuses{upgraded, statusOf(2, 2, 2, 20, 1, 2, 3), statusOf(3, 2, 2, 20, 1, 2, 3)}
+
+	s, err := Wait(t.Context(), mockServers(t, all, nil, false), 0)
+	want := []string{"S2 " + errcode.OutdatedRelease, "S3 " + errcode.OutdatedRelease}
+	if exit.Status(err) != 1 || err.Error() != want[0] || !slices.Equal(s.Mismatches, want) {
+		t.Errorf("got %v and the mismatches %q, want status 1 and %q", err, s.Mismatches, want)
+	}
+	if got := s.Servers[0].Problem; got != "its release is incompatible with that of S2" || !s.CanCommit {
+		t.Errorf("S1 has the problem %q, and CanCommit is %v", got, s.CanCommit)
+	}
+}

@@ -19,3 +19,12 @@ const (
 	PeerRefused = "connection refused: no server listens there"
 	PeerClosed  = "the other end closed the connection"
 )
+
+// PeerOutdated is the value of wire.MemberStatus.Unreachable for a member that is refused because
+// its release is too old. OutdatedRelease is that text without its subject. With a server's name
+// before it, it must fit into the 123 bytes of a websocket's close reason.
+const (
+	PeerOutdated    = "it " + OutdatedRelease
+	OutdatedRelease = "runs a release before 0.10; upgrade all servers to 0.12 before you " +
+		"upgrade any to a later release"
+)

@@ -30,6 +30,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/tcpdial"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 	"github.com/raftarium/raftarium/server/wire"
@@ -59,7 +60,7 @@ type Hello struct {
 	GroupRecords map[string]*wire.Record `json:"groupRecords,omitempty"`
 	// Process is a random number that the sender chooses at startup. It lets the receiver detect a
 	// restart even if Boot repeats, which can happen after the sender loses its data directory.
-	// A hello without it is refused; see errOutdated.
+	// A hello without it is refused; see checkRelease.
 	Process uint32 `json:"process,omitempty"`
 	// Serial is a sequence number that starts again at 1 after a restart. Hellos on different
 	// connections can arrive out of order, and the receiver ignores the records of the older one.
@@ -104,7 +105,7 @@ type Peers struct {
 	inbound         connections // inbound main connections
 	inboundPriority connections // inbound priority connections
 	shutdowns       shutdowns
-	outdated        sync.Map // the IDs of the peers whose last hello caused errOutdated
+	outdated        sync.Map // the IDs of the peers whose last hello checkRelease refused
 
 	// Once the node loop is running, only it may access these fields.
 	Cut    map[raft.NodeID]bool // peers whose outgoing messages are dropped (fault injection)
@@ -156,7 +157,7 @@ func (p *Peers) Status(id raft.NodeID) wire.MemberStatus {
 	case err != nil:
 		m.Unreachable = DescribeError(err)
 	case isOutdated:
-		m.Unreachable = "it " + errOutdated.Error()
+		m.Unreachable = errcode.PeerOutdated
 	}
 	return m
 }

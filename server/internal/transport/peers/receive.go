@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/internal/transport/errcode"
 	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )
@@ -31,11 +32,6 @@ const (
 
 // helloTimeout is how long a peer may take to send its hello after connecting.
 const helloTimeout = 5 * time.Second
-
-// errOutdated is why a peer whose hello lacks Process is refused. With the peer's name before it,
-// the text must fit into the 123 bytes of a websocket's close reason.
-var errOutdated = errors.New("runs a release before 0.10; upgrade all servers to 0.12 before you " +
-	"upgrade any to a later release")
 
 var errShutdown = errors.New("the server is shutting down")
 
@@ -91,7 +87,7 @@ func (p *Peers) checkRelease(h *Hello) error {
 	if p.Book.Address(h.From) != "" { // the Book's capacity also bounds this set
 		p.outdated.Store(h.From, true)
 	}
-	return fmt.Errorf("%v %w", h.From, errOutdated)
+	return fmt.Errorf("%v %s", h.From, errcode.OutdatedRelease)
 }
 
 // checkRecords returns an error if a hello has a list of servers that no server can have.
