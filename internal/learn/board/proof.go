@@ -36,8 +36,8 @@ func gap(p *Position) *proof {
 		return nil
 	}
 	return &proof{text: fmt.Sprintf("%v lacks entry %d, but has a later one.", p.Name(p.Gap.Node),
-		p.FirstIndex(int(p.Gap.Index))) + " " + fmt.Sprintf("Logs have no gaps, because a "+
-		"follower accepts an entry only if it has the one before.")}
+		p.FirstIndex(int(p.Gap.Index))) + " Logs have no gaps, because a " +
+		"follower accepts an entry only if it has the one before."}
 }
 
 // termAt returns the term of l[entry], numbered as in the visitor's input.

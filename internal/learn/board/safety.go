@@ -48,8 +48,8 @@ func (a *Analysis) findSafeEntries(p *Position) {
 	}
 	holders := holdersOf(p, safe)
 	a.SafeWhy = fmt.Sprintf("Entry %d is on %s, and no server that lacks it can ever win.",
-		p.LastIndex(len(safe)), p.NameList(holders)) + " " + fmt.Sprintf("Safe does not mean "+
-		"committed: for that, a leader must count a majority for an entry of its own term.")
+		p.LastIndex(len(safe)), p.NameList(holders)) + " Safe does not mean " +
+		"committed: for that, a leader must count a majority for an entry of its own term."
 	if len(facts.Select(holders, p.IsDown)) == len(holders) {
 		a.SafeWhy += " These servers are down, so it is lost if none comes back." +
 			" Write “gone” after a server that never will."
