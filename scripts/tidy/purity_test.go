@@ -15,9 +15,9 @@ import (
 
 // pure is all of the standard library that code under raft/ may use. It has no clock, goroutine,
 // randomness, disk or network. Unlike a deny list, it stays correct when Go gains a package.
-var pure = []string{"bytes", "cmp", "container/heap", "embed", "encoding", "errors", "fmt",
-	"hash/crc32", "hash/crc64", "hash/fnv", "io", "iter", "maps", "math/bits", "slices", "sort",
-	"strconv", "strings", "unicode"}
+var pure = []string{"bufio", "bytes", "cmp", "container/heap", "embed", "encoding", "errors",
+	"fmt", "hash/crc32", "hash/crc64", "hash/fnv", "io", "iter", "maps", "math/bits", "slices",
+	"sort", "strconv", "strings", "unicode"}
 
 // TestPurity checks the imports of raft/, of internal/explain, and of our packages that they link.
 func TestPurity(t *testing.T) {
