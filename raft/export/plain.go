@@ -3,7 +3,6 @@ package export
 import (
 	"bytes"
 	"errors"
-	"fmt"
 
 	"github.com/raftarium/raftarium/raft/textfile"
 )
@@ -21,10 +20,15 @@ func Plain(data []byte) ([]byte, error) {
 	}
 
 	text, err := textfile.DecodeTruncated(data)
-	if err != nil {
-		return nil, fmt.Errorf("this is no recording, or it is damaged: %w. If a binary recording "+
-			"was saved as text, by an editor or by > in PowerShell, make it again with --out", err)
+	if err != nil && bytes.IndexByte(data, 0) >= 0 {
+		// The advice in err, to save the file as UTF-8, would not repair a binary recording.
+		return nil, errors.New("this is no recording, or an editor or > in PowerShell has " +
+			"re-encoded it; make it again with --out")
 	}
+	if err != nil {
+		return nil, err
+	}
+
 	text = bytes.TrimLeft(bytes.TrimRight(text, " \t"), " \t\n")
 	if !bytes.HasPrefix(text, []byte("{")) {
 		return data, nil // the binary decoder will report the error

@@ -59,8 +59,9 @@ func TestARecordingThatWasDamagedAsTextIsRefusedByName(t *testing.T) {
 	asText := strings.ToValidUTF8(string(data), "\uFFFD")
 	for name, c := range map[string]struct{ file, want string }{
 		"binary, by an editor":    {asText, "was the file copied as text?"},
-		"binary, by PowerShell":   {wide(asText), "was saved as text"},
-		"binary, behind a mark":   {"\ufeff" + string(data), "was saved as text"},
+		"binary, by PowerShell":   {wide(asText), "PowerShell has re-encoded it"},
+		"binary, behind a mark":   {"\ufeff" + string(data), "PowerShell has re-encoded it"},
+		"a picture":               {"\x89PNG\r\n\x1a\n\x00\x00", "this is no recording"},
 		"lines, in another table": {strings.Replace(text, `"first"`, "\"f\xfcrst\"", 1), "line 1 has the byte 0xFC"},
 		"a list, by jq -s":        {"[" + text + "]", "nor lines of JSON"},
 		"nothing":                 {"", "the file is empty"},
@@ -68,6 +69,8 @@ func TestARecordingThatWasDamagedAsTextIsRefusedByName(t *testing.T) {
 		_, err := export.Open([]byte(c.file))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v; want %q", name, err, c.want)
+		} else if len(err.Error()) > 160 { // the notice is only as high as the header
+			t.Errorf("%s: the error is too long for the web UI's notice: %v", name, err)
 		}
 	}
 }
