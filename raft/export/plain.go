@@ -20,7 +20,8 @@ func Plain(data []byte) ([]byte, error) {
 	}
 
 	text, err := textfile.DecodeTruncated(data)
-	if err != nil && bytes.IndexByte(data, 0) >= 0 {
+	mayBeBinary := bytes.IndexByte(data, 0) >= 0 && data[0] != '{'
+	if err != nil && mayBeBinary {
 		// The advice in err, to save the file as UTF-8, would not repair a binary recording.
 		return nil, errors.New("this is no recording, or an editor or > in PowerShell has " +
 			"re-encoded it; make it again with --out")

@@ -63,13 +63,14 @@ func TestARecordingThatWasDamagedAsTextIsRefusedByName(t *testing.T) {
 		"binary, behind a mark":   {"\ufeff" + string(data), "PowerShell has re-encoded it"},
 		"a picture":               {"\x89PNG\r\n\x1a\n\x00\x00", "this is no recording"},
 		"lines, in another table": {strings.Replace(text, `"first"`, "\"f\xfcrst\"", 1), "line 1 has the byte 0xFC"},
+		"lines, then zero bytes":  {"{}\n\x00\x00", "line 2 has a zero byte"},
 		"a list, by jq -s":        {"[" + text + "]", "nor lines of JSON"},
 		"nothing":                 {"", "the file is empty"},
 	} {
 		_, err := export.Open([]byte(c.file))
 		if err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s: %v; want %q", name, err, c.want)
-		} else if len(err.Error()) > 160 { // the notice is only as high as the header
+		} else if len(err.Error()) > 160 { // the web UI shows it in a small notice
 			t.Errorf("%s: the error is too long for the web UI's notice: %v", name, err)
 		}
 	}
