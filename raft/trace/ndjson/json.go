@@ -110,7 +110,7 @@ var escapeSeparators = strings.NewReplacer("\u2028", `\u2028`, "\u2029", `\u2029
 // AppendText appends a text as a JSON string. Invalid UTF-8 becomes the replacement character.
 func AppendText(b []byte, s string) []byte {
 	start := len(b)
-	b, _ = jsontext.AppendQuote(b, s) // the only error reports that replacement
+	b, _ = jsontext.AppendQuote(b, s) // fails only for invalid UTF-8, which it replaces
 	if strings.Contains(s, "\u2028") || strings.Contains(s, "\u2029") {
 		b = append(b[:start], escapeSeparators.Replace(string(b[start:]))...)
 	}

@@ -147,7 +147,7 @@ func TestTheVerdictFollowsTheBestEvidence(t *testing.T) {
 	}
 }
 
-// A server of 0.9 reports a working connection to a peer that refuses it.
+// S2 and S3 run release 0.9. Their own statuses look healthy, so only S1 reports the refusal.
 func TestStatusNamesAMemberWhoseReleaseIsRefused(t *testing.T) {
 	upgraded := statusOf(1, 0, 2, 20, 1, 2, 3)
 	upgraded.Members = []wire.MemberStatus{{Unreachable: errcode.PeerOutdated}}

@@ -36,8 +36,8 @@ type Survey struct {
 	// RefusedWrites is a sentence about the kinds of write that are refused because of a member's
 	// version, although the cluster can commit.
 	RefusedWrites string `json:"refusedWrites,omitempty"`
-	// Mismatches has a text for each difference in initial voters, machines, groups or members, for
-	// each member whose release is refused, and the servers' own explanations of why they wait.
+	// Mismatches has a text for each difference in initial voters, machines, groups or members, and
+	// for each member that is too old to be accepted. It also has the reasons why servers wait.
 	Mismatches []string `json:"mismatches,omitempty"`
 	// Cuts are the injected cuts that the servers report. Wait adds those of the other groups,
 	// unless a group was named.

@@ -21,8 +21,8 @@ const (
 )
 
 // PeerOutdated is the value of wire.MemberStatus.Unreachable for a member that is refused because
-// its release is too old. OutdatedRelease is that text without its subject. With a server's name
-// before it, it must fit into the 123 bytes of a websocket's close reason.
+// its release is too old. OutdatedRelease is for messages that start with the member's name. Such
+// a message is sent as a websocket's close reason, which is limited to 123 bytes.
 const (
 	PeerOutdated    = "it " + OutdatedRelease
 	OutdatedRelease = "runs a release before 0.10; upgrade all servers to 0.12 before you " +
