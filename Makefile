@@ -96,7 +96,7 @@ crash: ## Test the file store under power loss and corruption for STEPS steps (d
 	HISTORY=$(or $(STEPS),1000) $(GO) test -count=1 -timeout 60m -run TestHistory -v ./store
 
 simtest: ## Simulate clusters with file stores on failing disks for FOR seconds (default 600).
-	FOR=$(or $(FOR),600) $(GO) test -count=1 -timeout 0 -run TestClusters -v ./store/simtest
+	FOR=$(or $(FOR),600) $(GO) test -count=1 -timeout 0 -run TestClusters -v ./internal/testenv/simtest
 
 swarm: build ## Simulate random settings and faults for SECONDS (default 1800); failures go to _swarm.
 	./bin/raftarium$(EXE) swarm --seconds $(or $(SECONDS),1800) --jobs $(or $(JOBS),2) --out _swarm

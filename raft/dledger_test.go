@@ -13,11 +13,11 @@ import (
 //
 //   - 27, any server forwards requests to the leader: server.TestAnyServerPassesOnToTheLeaderOnce
 //   - 40, a hook modifies an entry before it is stored: server.TestABodyMayHoldItsOwnPlace
-//   - 50, a snapshot is taken after a set number of entries: raft/scenario.TestLibrary
+//   - 50, a snapshot is taken after a set number of entries: internal/runs/scenario.TestLibrary
 //   - 54, two snapshots are retained: store.TestFile
 //   - 55, an older snapshot replaces a damaged one: store.TestOlderSnapshot
 //   - 68, a state machine that panics stops its node: raft/host.TestMachineThatPanics
-//   - 70, histories are linearizable: raft/check/linear.TestClusters
+//   - 70, histories are linearizable: internal/traces/linear.TestClusters
 func TestDLedger(t *testing.T) {
 	for _, behaviours := range []map[int]func(*testing.T){electionBehaviours(),
 		replicationBehaviours(), snapshotBehaviours(), safetyBehaviours()} {

@@ -5,10 +5,10 @@ import (
 	"hash/crc32"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/tracetest"
 )
 
 // tape turns the bytes of a fuzzer into choices. At its end everything is zero.

@@ -12,22 +12,22 @@ go run ./scripts/bench
 
 echo "== the core and the simulator, natively"
 go test -run '^$' -bench 'BenchmarkRun' -benchmem ./raft/sim
-go test -run '^$' -bench . -benchmem ./raft/world ./raft/branch ./raft/check ./raft/trace
+go test -run '^$' -bench . -benchmem ./internal/traces/world ./raft/branch ./raft/check ./raft/trace
 go test -run '^$' -bench . -benchmem ./viz/draw ./viz/panel
 go test -run '^$' -bench . -benchmem ./store
 go test -run '^$' -bench . ./server
 
 echo "== the core against etcd's, in turns: medians"
-(cd server/engine/etcd && go test -run '^$' -bench SpeedRatio -benchtime 9x .)
+(cd internal/runs/etcdengine && go test -run '^$' -bench SpeedRatio -benchtime 9x .)
 
 echo "== the same in WebAssembly (Node)"
 if command -v node >/dev/null; then
-	for bench in ./raft/sim:BenchmarkRun ./raft/world:BenchmarkSeekMillion \
+	for bench in ./raft/sim:BenchmarkRun ./internal/traces/world:BenchmarkSeekMillion \
 		./raft/branch:BenchmarkFork; do
 		GOOS=js GOARCH=wasm go test -exec "$goroot/lib/wasm/go_js_wasm_exec" -run '^$' \
 			-bench "${bench#*:}" "${bench%%:*}"
 	done
-	(cd server/engine/etcd && GOOS=js GOARCH=wasm go test -run '^$' -bench SpeedRatio -benchtime 5x \
+	(cd internal/runs/etcdengine && GOOS=js GOARCH=wasm go test -run '^$' -bench SpeedRatio -benchtime 5x \
 		-exec "$goroot/lib/wasm/go_js_wasm_exec" .)
 else
 	echo "there is no node; left out"

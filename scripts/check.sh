@@ -59,9 +59,9 @@ vet_native_and_wasm() {
 	in_each_module vet
 	local -x GOOS=js GOARCH=wasm GOFLAGS="${GOFLAGS:-} $WASM_FLAGS"
 	# Of the packages under raft, these have benchmarks that scripts/bench.sh runs in WebAssembly.
-	go vet ./wasm/... ./viz/... ./raft/sim ./raft/world ./raft/branch
+	go vet ./wasm/... ./viz/... ./raft/sim ./internal/traces/world ./raft/branch
 	go vet -C wasm/etcd .
-	GOWORK=$PWD/server/engine/etcd/checks.work go vet -C server/engine/etcd .
+	GOWORK=$PWD/internal/runs/etcdengine/checks.work go vet -C internal/runs/etcdengine .
 }
 
 vet_other_platforms() {

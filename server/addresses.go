@@ -6,8 +6,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // CheckAddress returns an error if addr is not a valid host:port. The host is a name or an IP

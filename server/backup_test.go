@@ -16,7 +16,7 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )

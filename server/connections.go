@@ -4,7 +4,7 @@ import (
 	"context"
 	"net"
 
-	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 )
 
 // These file descriptors are reserved for the server's own use, so that client connections cannot

@@ -15,11 +15,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/internal/testenv/memnet"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/store"
-	"github.com/raftarium/raftarium/store/crashfs"
 )
 
 // A follower whose disk is full falls behind the others, so it forwards reads to the leader.

@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/store/crashfs"
 )
 
 func TestOverwritesDoNotFillADiskOfTheAdvisedSize(t *testing.T) {

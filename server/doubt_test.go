@@ -17,7 +17,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/node/peers"
 )
 
 // loseData stops a server and deletes its data directory, as if its disk had been replaced.

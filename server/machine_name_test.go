@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
 )
 
 // tape is a custom machine with any name, which concatenates its commands.

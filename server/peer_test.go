@@ -19,7 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/node/peers"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

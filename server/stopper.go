@@ -6,9 +6,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/callbacks"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 const (

@@ -3,8 +3,8 @@ package server
 import (
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/boundedfile"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 

@@ -6,8 +6,8 @@ import (
 	"net/http"
 
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // loadTLS loads the server's certificate, if one is configured, and checks it against the server's

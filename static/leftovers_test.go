@@ -23,7 +23,7 @@ var textSources = []string{"internal", "raft", "scripts/build-wasm", "internal/l
 	"scripts/internal/codemirror", "scripts/internal/gocode", "server", "static", "store", "viz", "wasm"}
 
 // notSources are the folders within those that hold no text of the product.
-var notSources = []string{"internal/testenv/statustest", "viz/internal/momenttest",
+var notSources = []string{"internal/testenv/statustest", "internal/testenv/momenttest",
 	"static/features/languages/texts"}
 
 // externalTexts holds the rows for texts that come from recordings and libraries.

@@ -3,9 +3,9 @@ package static
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/museum"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
 

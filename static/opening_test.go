@@ -6,12 +6,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/learn/opening"
+	"github.com/raftarium/raftarium/internal/runs/opening"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // This test records the run of the first screen. If the page has another link, it prints the right one.
@@ -59,7 +59,7 @@ func TestTheFirstScreenOpensWhileASecondWriteIsBeingCopied(t *testing.T) {
 			t.Errorf("addresses/opening.js does not contain %q (%v)", link, err)
 		}
 		if _, value, _ := strings.Cut(link, "&run="); !opening.Is(value) {
-			t.Errorf("internal/learn/opening does not contain %q", value)
+			t.Errorf("internal/runs/opening does not contain %q", value)
 		}
 		return link
 	}
@@ -75,7 +75,7 @@ func TestTheFirstScreenOpensWhileASecondWriteIsBeingCopied(t *testing.T) {
 	link := checkLink(exploreAt)
 	for query, quiet := range map[string]bool{"?explore": true, "?lang=de": true, "?embed": false,
 		"?explore&nodes=5": false, "?engine=raftarium": false} {
-		got, err := shared.Read("http://localhost/" + query)
+		got, err := sharelink.Read("http://localhost/" + query)
 		if err != nil || (got.Address == link) != quiet {
 			t.Errorf("%s is read as %q (%v)", query, got.Address, err)
 		}

@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 // diagramTexts holds one example of each text of sequence diagrams, by the text without its numbers.

@@ -7,7 +7,7 @@ package store
 import (
 	"io"
 
-	"github.com/raftarium/raftarium/internal/logwatch"
+	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 )
 
 // maxDeletedSegment is the size up to which a deleted segment is extended. It exceeds maxFile,

@@ -11,7 +11,7 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/logwatch"
+	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"

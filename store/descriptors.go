@@ -6,7 +6,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/fileowner"
+	"github.com/raftarium/raftarium/internal/system/fileowner"
 )
 
 // maxReaders limits the number of concurrent log reads. Each read opens a segment file, so without

@@ -9,7 +9,7 @@
 //	            /    \
 //	 LOCK meta.a  log/  snap/   segments of a write-ahead log; snapshots
 //	 meta.b    \   |   /
-//	              FS            OS(), or store/crashfs, which loses power on purpose
+//	              FS            OS(), or internal/testenv/crashfs, which loses power on purpose
 //
 // The life of a write: the core asks for it, the committer gathers it with others, Write makes one
 // batch of records of it, writes that with one call, syncs once, and only then returns; the node

@@ -7,8 +7,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/store"
-	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 

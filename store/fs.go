@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 	"sort"
 
-	"github.com/raftarium/raftarium/internal/fileowner"
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/fileowner"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // FS is what a file store needs of a file system. Names are paths. After a power loss only synced

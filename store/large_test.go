@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/store"
-	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 

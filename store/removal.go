@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // Windows refuses to remove a file while it is open, for example in a reader of this store or in a

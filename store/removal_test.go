@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
-	"github.com/raftarium/raftarium/store/crashfs"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 

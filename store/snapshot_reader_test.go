@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/store"
-	"github.com/raftarium/raftarium/store/crashfs"
 )
 
 // A start does not verify its snapshot a second time before it reads it. Damage after the first

@@ -7,7 +7,7 @@ import (
 	"hash/crc32"
 	"io"
 
-	"github.com/raftarium/raftarium/internal/logwatch"
+	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
 )
 

@@ -5,8 +5,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/internal/atomicfile"
-	"github.com/raftarium/raftarium/internal/fileowner"
+	"github.com/raftarium/raftarium/internal/system/atomicfile"
+	"github.com/raftarium/raftarium/internal/system/fileowner"
 )
 
 // WriteWhole atomically replaces a small file and fsyncs it. After a crash, the file has either its

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 	"github.com/raftarium/raftarium/raft"
 )
 

@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/learn/opening"
+	"github.com/raftarium/raftarium/internal/runs/opening"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/input"
 	"github.com/raftarium/raftarium/viz/panel"
 	"github.com/raftarium/raftarium/viz/player"

@@ -1,7 +1,7 @@
 package viz
 
 import (
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -19,7 +19,7 @@ func (g *Game) clients(from uint64) []byte {
 	}
 	line := g.player.Line()
 	first, end := line.First(), line.Len()
-	b := told.Batch{Run: g.judgedRun, From: from}
+	b := livelinear.Batch{Run: g.judgedRun, From: from}
 	if from <= first || from > end {
 		b.From, b.Begins = first, true
 		b.Anything = first > 0 || !line.Header().Fresh()

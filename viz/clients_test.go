@@ -3,12 +3,12 @@ package viz
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/viz/input"
 )
 
 // hear has a follower take all that clients were told from an ordinal on.
-func (p *page) hear(f *told.Follower, from uint64) (r told.Ruling, next uint64) {
+func (p *page) hear(f *livelinear.Follower, from uint64) (r livelinear.Ruling, next uint64) {
 	p.t.Helper()
 	for more := true; more; more = f.More {
 		var err error
@@ -25,15 +25,15 @@ func TestClientsAreFollowed(t *testing.T) {
 	p := newPage(t)
 	p.must(input.Intent{Type: input.Open, Text: "sim:?seed=7&clients=6"})
 	p.must(input.Intent{Type: input.Speed, A: 10})
-	var f told.Follower
+	var f livelinear.Follower
 	next, had := uint64(0), 0
 	for _, operations := range []int{10, 400} {
-		var r told.Ruling
+		var r livelinear.Ruling
 		p.until("clients were told something", func() bool {
 			r, next = p.hear(&f, next)
 			return r.Operations > operations
 		})
-		if r.Verdict != told.Holds || f.Run != 1 {
+		if r.Verdict != livelinear.Holds || f.Run != 1 {
 			t.Errorf("of run %d it says %d: %s", f.Run, r.Verdict, r.Text)
 		}
 		had = r.Operations
@@ -52,7 +52,7 @@ func TestKeptKeysMayHaveAnyValue(t *testing.T) {
 		p := newPage(t)
 		p.must(input.Intent{Type: input.Open, Text: uri})
 		p.frames(3)
-		var f told.Follower
+		var f livelinear.Follower
 		if _, _, err := f.Take(p.game.Ask(AskClients, 0, 0, 0, "")); err != nil || f.Anything != anything {
 			t.Errorf("%s: its keys may have had any value: %v, %v", uri, f.Anything, err)
 		}

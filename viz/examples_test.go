@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
-	"github.com/raftarium/raftarium/internal/learn/opening"
+	"github.com/raftarium/raftarium/internal/runs/opening"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"

@@ -14,10 +14,10 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/momenttest"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/input"
-	"github.com/raftarium/raftarium/viz/internal/momenttest"
 )
 
 const (

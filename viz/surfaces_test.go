@@ -14,9 +14,9 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
 	"github.com/raftarium/raftarium/internal/learn/board/replay"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 )
 
 var rewrite = flag.Bool("rewrite", false, "regenerate the files in testdata/surfaces")
@@ -91,7 +91,7 @@ func linkTo(script string) (link string, end raft.Time, err error) {
 	if err != nil && s.Bug == "" { // a disabled rule fails the checks on purpose
 		return "", 0, err
 	}
-	link, err = shared.Address(s, result)
+	link, err = sharelink.Address(s, result)
 	return link, result.At, err
 }
 

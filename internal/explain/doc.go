@@ -35,7 +35,7 @@
 // assessment derives conditions, such as a slow disk, from those reports. Nothing in Raft depends
 // on the reports or the conditions. internal/explain/condition declares each kind of condition
 // once. For etcd, attach writes the same reports from the members' metrics
-// (server/internal/foreign/etcd/inference). Some faults match no condition. The web UI therefore
+// (server/internal/tools/attach/etcd/inference). Some faults match no condition. The web UI therefore
 // reports that a cluster is healthy or can tolerate a fault only if it has positive evidence of
 // that. It detects outages from the absence of commits.
 //

@@ -8,8 +8,8 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/engine"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 // Failure is a failing run with its verdict.

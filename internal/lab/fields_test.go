@@ -13,9 +13,9 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/statereader"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // realState is the state of the core in a process of the reference implementation.

@@ -3,7 +3,7 @@ package lab
 import (
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
-	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 )
 

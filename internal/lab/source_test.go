@@ -9,9 +9,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/reference"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // eventsTo reads the events of src up to a time, in small batches.

@@ -1,7 +1,7 @@
 // Package learn groups the packages that teach Raft: the course, the answers, the museum of bugs
 // and the analysis board. It has no code of its own.
 //
-// Most of the content is in text files, which extend the scenario language (raft/scenario). Each is
+// Most of the content is in text files, which extend the scenario language (internal/runs/scenario). Each is
 // a script for the simulator with captions, and with claims that the run must fulfil.
 // scripts/build-wasm runs the scripts and writes the results for the page, whose JavaScript is in
 // static/features.
@@ -29,7 +29,7 @@
 //	answers/pages   generates the pages under ask/, whose scripts are in static/features/ask
 //	translation     translates those pages, and other pictures, at build time
 //
-// The museum of bugs. The bugs themselves are in raft/mutant, and raft/museum has runs that show
+// The museum of bugs. The bugs themselves are in raft/mutant, and internal/runs/museum has runs that show
 // them:
 //
 //	bugstories      the texts about each bug (bugstories.txt)
@@ -56,9 +56,9 @@
 //
 // # Adding a lesson
 //
-//  1. Write it in raft/scenario/library, as docs/teaching.md describes, and list it in
-//     raft/scenario/library.go.
-//  2. Run 'go test ./raft/scenario -rewrite' and 'go test ./internal/learn/lesson'.
+//  1. Write it in internal/runs/scenario/library, as docs/teaching.md describes, and list it in
+//     internal/runs/scenario/library.go.
+//  2. Run 'go test ./internal/runs/scenario -rewrite' and 'go test ./internal/learn/lesson'.
 //  3. Translate it in scenarios.txt (see static/EXTENDING.md).
 //
 // # Why the board replays logs

@@ -4,11 +4,11 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 func TestSettingsInAnAddressApplyFromTheStartAndSurviveSharing(t *testing.T) {

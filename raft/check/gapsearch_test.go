@@ -7,6 +7,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/host"
@@ -14,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/raft/rng"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // These tests turn a simulation into the stream that a recorder of real servers receives, and cut

@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // skips adds a gap in which the server drops the given events by sampling, followed by a key frame

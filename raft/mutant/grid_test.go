@@ -10,8 +10,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 var only = flag.String("only", "", "hunt for these bugs alone, with commas between them, and keep "+

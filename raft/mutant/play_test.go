@@ -4,10 +4,10 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/linear"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/check/linear"
-	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -30,7 +30,7 @@ type run struct {
 	cluster *sim.Cluster
 	checker *check.Checker
 	live    *check.Liveness
-	history *told.History
+	history *livelinear.History
 	found   map[string]string // the checks that tripped, and what they said first
 	first   string            // of them
 	end     raft.Time
@@ -46,7 +46,7 @@ func play(t testing.TB, m *mutant.Mutant, cfg sim.Config) *run {
 		return &run{}
 	}
 	r := run{cluster: c, checker: check.New(c.Header()), live: check.NewLiveness(c.Header()),
-		history: told.NewHistory(operations), found: map[string]string{},
+		history: livelinear.NewHistory(operations), found: map[string]string{},
 		end: cfg.Nemesis.Until + cfg.Nemesis.Every}
 	r.play()
 	if p := c.Peace(); len(p.Core) > 0 && r.first == "" {

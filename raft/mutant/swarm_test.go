@@ -3,10 +3,10 @@ package mutant_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/swarm"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/sim"
-	"github.com/raftarium/raftarium/raft/sim/swarm"
 )
 
 // These bugs once existed in the real server. The ordinary randomized tests (the swarm) must find

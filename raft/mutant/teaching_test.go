@@ -3,7 +3,7 @@ package mutant_test
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 )
 
 // A leader that is cut off with two new voters has a majority of the new configuration only.

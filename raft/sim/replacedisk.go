@@ -3,7 +3,7 @@ package sim
 import (
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -13,7 +13,7 @@ import (
 // Storage connects a real store implementation to a simulated server. The simulator still decides
 // when a write is durable and when the power fails, and it tracks what was saved. It reports a
 // violation if the store recovers less than that without reporting a possible loss. Package
-// store/simtest implements Storage with the file store.
+// internal/testenv/simtest implements Storage with the file store.
 //
 // Save, SaveSnapshot and Open return ErrPower if the power fails during the call.
 type Storage interface {

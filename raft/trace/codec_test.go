@@ -9,9 +9,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/tracetest"
 )
 
 func encode(evs []trace.Event) []byte {
@@ -61,7 +61,7 @@ func TestEveryKindHasAnExample(t *testing.T) {
 	for _, k := range trace.Kinds() {
 		if !seen[k] {
 			t.Errorf("the event %v has no example: add one at the end of Events in "+
-				"raft/trace/tracetest/examples.go", k)
+				"internal/testenv/tracetest/examples.go", k)
 		}
 	}
 }

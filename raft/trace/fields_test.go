@@ -7,9 +7,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/tracetest"
 )
 
 // checkEncoded fails for each field of *v whose change does not change the result of encode, unless

@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/tracetest"
 )
 
 func FuzzDecodeEvent(f *testing.F) {

@@ -18,7 +18,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
 )

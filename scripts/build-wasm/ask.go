@@ -16,11 +16,11 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/answers"
 	"github.com/raftarium/raftarium/internal/learn/answers/pages"
 	"github.com/raftarium/raftarium/internal/learn/course"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 const (

@@ -49,7 +49,7 @@ func TestOnlyTheCheckFailsIfADownloadExceedsItsBudget(t *testing.T) {
 
 func TestOnlyMakeCheckAsksForTheBudgets(t *testing.T) {
 	for _, path := range []string{"Makefile", "scripts/bench.sh", "scripts/release.sh",
-		"scripts/release/main.go", "server/internal/web/pagebuild/builder.go"} {
+		"scripts/release/main.go", "server/internal/tools/web/pagebuild/builder.go"} {
 		if strings.Contains(string(read(t, "../..", path)), "-check-budgets") {
 			t.Errorf("%s fails a build if a download is too large", path)
 		}

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/learn/bugstories"
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/runs/museum/bugstories"
 )
 
 // optionalElements are hidden in an exhibit unless its story shows them. The runs were found by

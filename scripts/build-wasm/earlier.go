@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // earlierDir is the directory under static with one subdirectory per earlier simulation version

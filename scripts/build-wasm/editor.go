@@ -37,7 +37,7 @@ func writeCodeMirror(o options, dist string) (p Program, notice string, err erro
 			return Program{}, "", fmt.Errorf("the site and releases need the CodeMirror editor, "+
 				"but %w\n%s, and build again", err, remedy)
 		}
-		// server/internal/web/pagebuild recognises this notice by its marker.
+		// server/internal/tools/web/pagebuild recognises this notice by its marker.
 		notice = "[!] The code editor in the web UI is a plain text box, because " + err.Error() +
 			"\nEvery level of “Build your own Raft” works in it, but it has no completion.\n" +
 			remedy + ", and build again, to get CodeMirror.\n"

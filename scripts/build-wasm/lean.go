@@ -15,7 +15,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // leanText says what the page leaves out of Ebitengine, and why.

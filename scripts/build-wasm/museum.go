@@ -6,11 +6,11 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/learn/bugstories"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
-	"github.com/raftarium/raftarium/raft/museum"
+	"github.com/raftarium/raftarium/internal/runs/museum"
+	"github.com/raftarium/raftarium/internal/runs/museum/bugstories"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/shared"
 )
 
 // museumName is the museum of bugs as the page reads it, when it is first asked for.
@@ -127,7 +127,7 @@ func (x *exhibit) play(e *museum.Exhibit) error {
 	if err != nil {
 		return err
 	}
-	if x.URI, err = shared.Address(e.Run, r); err != nil {
+	if x.URI, err = sharelink.Address(e.Run, r); err != nil {
 		return err
 	}
 	x.At, x.Check, x.Text = int64(end.At), end.Check, end.Text

@@ -5,11 +5,11 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
 	"github.com/raftarium/raftarium/internal/learn/playback"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 )
 
 // hiddenWhenStaged lists the elements that no staged exhibit is about.
@@ -52,7 +52,7 @@ func stageExhibit(s *exhibits.Exhibit, bug *exhibit) (exhibit, error) {
 	if err := r.Err(); err != nil {
 		return x, fmt.Errorf("%w\n%s", err, r.Text())
 	}
-	if x.URI, err = shared.Address(s.Run, r); err != nil {
+	if x.URI, err = sharelink.Address(s.Run, r); err != nil {
 		return x, err
 	}
 

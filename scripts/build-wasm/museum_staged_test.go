@@ -7,10 +7,10 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/player"
 	"github.com/raftarium/raftarium/viz/scene"

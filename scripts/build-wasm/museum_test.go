@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/runs/museum"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
 )
 

@@ -12,10 +12,10 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/learn/answers"
 	"github.com/raftarium/raftarium/internal/learn/playback"
 	"github.com/raftarium/raftarium/internal/learn/translation"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/still"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/andybalholm/brotli"
 
-	"github.com/raftarium/raftarium/internal/atomicfile"
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/atomicfile"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // brotliLevel is the strongest: slow to make, as quick as any to read.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 // maxPrintoutBytes bounds the average size of a lesson's printout, before compression.

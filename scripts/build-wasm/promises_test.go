@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
-	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 )
 
 // scenariosName is the library as the page reads it, when it is first asked for.

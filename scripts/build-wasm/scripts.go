@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/script"
-	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // howTo tells who has built the site what to do with it.

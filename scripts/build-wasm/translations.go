@@ -11,7 +11,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/inuse"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // Both directories are relative to static.

@@ -48,7 +48,7 @@ func TestTheNamesOfThePagesExist(t *testing.T) {
 			}
 		}
 		for _, m := range scenario.FindAllStringSubmatch(text, -1) {
-			_, err := os.Stat(checkout + "/raft/scenario/library/" + m[1] + ".txt")
+			_, err := os.Stat(checkout + "/internal/runs/scenario/library/" + m[1] + ".txt")
 			if err != nil && !strings.Contains(code, `"`+m[1]+`"`) {
 				t.Errorf("%s: there is no scenario %s", path, m[1])
 			}

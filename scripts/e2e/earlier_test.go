@@ -119,7 +119,7 @@ func (p *earlierPage) fetched(part string) bool {
 // more simulated seconds.
 func releasedLink(t *testing.T, part string) (query, hash string) {
 	t.Helper()
-	f, err := os.Open("../../raft/shared/testdata/aa2e095.links.gz")
+	f, err := os.Open("../../internal/runs/sharelink/testdata/aa2e095.links.gz")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -48,7 +48,7 @@ func TestAnAddressGetsTheFixesAndAnOldLinkDoesNot(t *testing.T) {
 }
 
 func TestARecordingOfRelease012RunsAgainWithItsFaultsAndWithoutTheFixes(t *testing.T) {
-	recording, err := os.ReadFile("../../raft/export/testdata/0.12/faults.raftrace")
+	recording, err := os.ReadFile("../../internal/runs/export/testdata/0.12/faults.raftrace")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -20,7 +20,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
-	"github.com/raftarium/raftarium/internal/gifstream"
+	"github.com/raftarium/raftarium/wasm/film/gifstream"
 )
 
 var writePictures = flag.Bool("pictures", false, "regenerate the README's film and pictures")

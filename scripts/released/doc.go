@@ -62,7 +62,7 @@
 //     a server with the memory store.
 //   - 0.11: its run is a recording of three real servers, with the fact Observations and their
 //     event history. S1 was killed before it starts. S2 and S3 wait for disk space, and S3 is then
-//     paused for 2 s. The file past of S3 is in server/internal/events/historyfile/testdata, and
+//     paused for 2 s. The file past of S3 is in server/internal/node/historyfile/testdata, and
 //     samples of the places that a tab saves are in scripts/e2e/testdata.
 //   - 0.12: its run is a complete recording of three healthy servers, and ledger.raftrace and
 //     ledger.ndjson are one of their group "log", a ledger with 20 entries. init is their folder
@@ -75,8 +75,8 @@
 //     has a NOSPACE alarm and a killed member. The recording controlled is from 'raftarium attach
 //     --allow-control', and starts while the link between S2 and S3 is cut. torn/1 to torn/3 are a
 //     cluster whose S3 has recovered from a torn write of the key last, and has not caught up yet.
-//     The files past and alive are in server/internal/events/historyfile/testdata, and a hello is
-//     in server/internal/transport/peers/testdata.
+//     The files past and alive are in server/internal/node/historyfile/testdata, and a hello is
+//     in server/internal/node/peers/testdata.
 //
 // # Adding a release
 //

@@ -55,7 +55,7 @@ func checkMetricsDocumented(t *testing.T, metrics []string) {
 		words := strings.Fields(metric)
 		if !strings.Contains(page, fmt.Sprintf("| `%s` | %s |", words[1], words[2])) {
 			t.Errorf("docs/metrics.md lacks %s; make allServerMetrics in "+
-				"server/supervisor/metrics_reference_test.go report it", words[1])
+				"server/internal/tools/supervisor/metrics_reference_test.go report it", words[1])
 		}
 	}
 }

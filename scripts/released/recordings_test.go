@@ -15,9 +15,9 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/traces/ndjson"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/ndjson"
 )
 
 func TestRecordingsOpenWhole(t *testing.T) {

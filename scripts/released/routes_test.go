@@ -18,7 +18,7 @@ import (
 func stringLiterals(t *testing.T) (all []string) {
 	t.Helper()
 	for _, dir := range []string{"server", "server/internal/*/*", "server/wire", "server/hub",
-		"server/supervisor", "server/cmd/raftarium"} {
+		"server/internal/tools/supervisor", "server/cmd/raftarium"} {
 		paths, err := filepath.Glob("../../" + dir + "/*.go")
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no code in %s: %v", dir, err)
@@ -153,7 +153,7 @@ func checkClientRoutesForwarded(t *testing.T, routes []string) {
 	}
 	for _, m := range found {
 		if !slices.Contains(routes, "run "+m[1]) {
-			t.Errorf("'raftarium run' lacks %s; forward it in server/supervisor/front.go", m[1])
+			t.Errorf("'raftarium run' lacks %s; forward it in server/internal/tools/supervisor/front.go", m[1])
 		}
 	}
 }

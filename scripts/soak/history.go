@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/raft/check/linear"
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/linear"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 )
 
 // The clients switch to a fresh set of keys in every epoch. This keeps each key's history short
@@ -22,7 +22,7 @@ const (
 type epoch struct {
 	number   int
 	mu       sync.Mutex
-	ops      []told.Operation
+	ops      []livelinear.Operation
 	inFlight int  // operations in flight
 	closed   bool // no new operations start in this epoch
 }
@@ -42,7 +42,7 @@ type history struct {
 
 // begin records the start of an operation on the k-th key of the current epoch. The caller must
 // call end when the operation completes.
-func (h *history) begin(op told.Operation, k int) (*told.Operation, *epoch) {
+func (h *history) begin(op livelinear.Operation, k int) (*livelinear.Operation, *epoch) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if n := int(time.Since(h.start) / epochLength); h.current == nil || h.current.number != n {
@@ -53,7 +53,7 @@ func (h *history) begin(op told.Operation, k int) (*told.Operation, *epoch) {
 	defer c.mu.Unlock()
 	c.inFlight++
 	op.Key = fmt.Sprintf("chapter%d/%d", c.number, k)
-	op.Call, op.Return = h.timestamp(), told.Never
+	op.Call, op.Return = h.timestamp(), livelinear.Never
 	return &op, c
 }
 
@@ -77,7 +77,7 @@ func (h *history) timestamp() int64 { return int64(time.Since(h.start)) }
 
 // end records the outcome of an operation. If it was the last operation of a closed epoch, end
 // starts the check of that epoch.
-func (h *history) end(c *epoch, op *told.Operation, out outcome) {
+func (h *history) end(c *epoch, op *livelinear.Operation, out outcome) {
 	if out == done {
 		op.Return = h.timestamp()
 	}

@@ -11,7 +11,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/server/client"
 )
@@ -102,7 +102,7 @@ func (l *load) callAnyServer(r *rand.Rand) caller {
 // run issues random requests sequentially until ctx is done. It lets a request in flight complete.
 func (l *load) run(ctx context.Context, i int, r *rand.Rand, by caller) {
 	for ctx.Err() == nil {
-		op := told.Operation{Client: uint32(i + 1), Op: "get"}
+		op := livelinear.Operation{Client: uint32(i + 1), Op: "get"}
 		var body []byte
 		switch kind := r.IntN(100); {
 		case kind < 42:
@@ -123,7 +123,7 @@ var methods = map[string]string{"get": http.MethodGet, "put": http.MethodPut,
 	"delete": http.MethodDelete}
 
 // do performs op on the k-th key of the current epoch and records it in the history.
-func (l *load) do(op *told.Operation, k int, body []byte, by caller) {
+func (l *load) do(op *livelinear.Operation, k int, body []byte, by caller) {
 	op, c := l.history.begin(*op, k)
 	b, err := l.timed(by, methods[op.Op], op.Key, body)
 	out := outcomeOf(err)

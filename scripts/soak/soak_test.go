@@ -6,8 +6,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/server/client"
 )
 
@@ -37,9 +37,9 @@ func TestBrokenHistoriesAreReported(t *testing.T) {
 	} {
 		r := newReport(io.Discard)
 		h := &history{report: r, start: time.Now(), dir: t.TempDir()}
-		op, chapter := h.begin(told.Operation{Client: 1, Op: "put", Value: "new"}, 0)
+		op, chapter := h.begin(livelinear.Operation{Client: 1, Op: "put", Value: "new"}, 0)
 		h.end(chapter, op, c.out)
-		op, chapter = h.begin(told.Operation{Client: 2, Op: "get"}, 0)
+		op, chapter = h.begin(livelinear.Operation{Client: 2, Op: "get"}, 0)
 		op.Got = c.read
 		h.end(chapter, op, done)
 		if h.close(); r.isBroken() != c.broken {

@@ -14,8 +14,8 @@ func TestAdaptersAreSmall(t *testing.T) {
 	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
 		"server/adapter", "server/wire", "server/internal/events/historyjson",
 		"server/internal/transport/wsconn", "server/internal/events/stream",
-		"internal/downcause", "internal/eventicon"}
-	mustMatch(t, "server/adapter", "server/internal/events/historyfile")
+		"internal/text/downcause", "internal/explain/eventicon"}
+	mustMatch(t, "server/adapter", "server/internal/node/historyfile")
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {
 			continue
@@ -25,7 +25,7 @@ func TestAdaptersAreSmall(t *testing.T) {
 			first, _, _ := strings.Cut(dep, "/")
 			foreign := !own && strings.Contains(first, ".") && first != "golang.org"
 			if own && !inPackages(t, name, ours...) ||
-				own && name == "server/internal/events/historyfile" ||
+				own && name == "server/internal/node/historyfile" ||
 				foreign && !under(dep, "github.com/coder/websocket") {
 				t.Errorf("%s links %s, which its users do not need", p.name(), dep)
 			}

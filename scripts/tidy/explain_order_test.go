@@ -10,7 +10,7 @@ import (
 var explainOrder = []string{"internal/explain/condition", "internal/explain/observation",
 	"internal/explain/facts",
 	"internal/explain/receipts", "internal/explain/assessment", "internal/explain/status",
-	"internal/explain/ruleoff", "internal/explain/latencytext", "raft/world",
+	"internal/explain/ruleoff", "internal/explain/latencytext", "internal/traces/world",
 	"internal/explain/history", "internal/explain/sequence", "internal/explain/mermaid"}
 
 func TestExplanationsAreDerivedInOrder(t *testing.T) {

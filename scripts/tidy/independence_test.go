@@ -17,7 +17,7 @@ func TestVerdictsDoNotImportExplanations(t *testing.T) {
 		uses := p.Deps
 		if !inPackages(t, p.name(), "raft/check", "internal/lab/judge", "internal/lab/engine",
 			"internal/lab/blame", "internal/lab/verdict") {
-			uses = p.Imports // the rest of the lab links it through raft/world
+			uses = p.Imports // the rest of the lab links it through internal/traces/world
 		}
 		if inPackages(t, p.name(), "raft/check", "internal/lab") &&
 			slices.ContainsFunc(uses, func(dep string) bool {
@@ -36,7 +36,7 @@ func TestApplyDoesNotUseExplanations(t *testing.T) {
 			explaining = append(explaining, filepath.Base(p.Dir))
 		}
 	}
-	paths, _ := filepath.Glob("../../raft/world/*.go") // the pattern is valid
+	paths, _ := filepath.Glob("../../internal/traces/world/*.go") // the pattern is valid
 	bodies := map[string][]*ast.BlockStmt{}
 	for _, path := range paths {
 		file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)

@@ -35,14 +35,14 @@ func TestPurity(t *testing.T) {
 			continue
 		}
 		for _, imp := range p.Imports {
-			if inPackages(t, p.name(), "raft/check/linear") &&
+			if inPackages(t, p.name(), "internal/traces/linear") &&
 				imp == "github.com/anishathalye/porcupine" {
 				continue
 			}
 			// These two packages only convert bytes, and link neither os nor time.
 			isTextDecoder := under(imp, "golang.org/x/text/encoding/unicode",
 				"golang.org/x/text/transform")
-			if p.name() == "raft/textfile" && isTextDecoder {
+			if p.name() == "internal/text/textfile" && isTextDecoder {
 				continue
 			}
 			if !strings.HasPrefix(imp, module) && !under(imp, pure...) {
@@ -58,7 +58,7 @@ func TestPurity(t *testing.T) {
 func TestDeterminism(t *testing.T) {
 	l := newLoader(t, func(p pkg) bool {
 		return inPackages(t, p.name(), "raft", "internal/explain") &&
-			!inPackages(t, p.name(), "raft/check/linear")
+			!inPackages(t, p.name(), "internal/traces/linear")
 	})
 	for _, p := range l.packages {
 		files, info := l.load(p)

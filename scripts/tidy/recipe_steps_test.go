@@ -25,10 +25,10 @@ var recipes = []recipe{
 			do: "validate it in refusal in raft/sim/command.go"},
 		{files: "raft/sim/*.go", within: []string{"carryOut", "carryOutAt"}, want: `NAME\b`,
 			do: "execute it in carryOut or carryOutAt in raft/sim/command.go"},
-		{files: "server/supervisor/act.go server/internal/control/control.go",
+		{files: "server/internal/tools/supervisor/act.go server/internal/tools/control/control.go",
 			within: []string{"Act", "Unsupported"}, want: `NAME\b`,
 			except: []string{"CommandStop"}, // only scenarios use it
-			do:     "execute it for live clusters in Act in server/supervisor/act.go, or refuse it in control.Unsupported"},
+			do:     "execute it for live clusters in Act in server/internal/tools/supervisor/act.go, or refuse it in control.Unsupported"},
 		formatRow("command", 19),
 	}},
 	{"the command", "raft/trace/command.go", `Command\w+: +\{"(\w+)"`, []step{
@@ -43,8 +43,8 @@ var recipes = []recipe{
 			do: "decide whether it is hashed, in Kind.InRun in raft/trace/event.go"},
 		{files: "raft/trace/codec_event.go", want: `KindNAME\b`,
 			do: "encode it in raft/trace/codec_event.go"},
-		{files: "raft/world/apply.go", want: `trace\.NAME\b`,
-			do: "apply it, or list it as having no effect, in raft/world/apply.go"},
+		{files: "internal/traces/world/apply.go", want: `trace\.NAME\b`,
+			do: "apply it, or list it as having no effect, in internal/traces/world/apply.go"},
 		formatRow("event", 34),
 	}},
 
@@ -65,10 +65,10 @@ var recipes = []recipe{
 
 	{"the product", "server/internal/foreign/*/*.go",
 		`(?m)^package (\w+)$(?:\n(?:[^p\n].*)?)*?\nfunc Recognise\(`, []step{
-			{files: "server/attach/*.go", within: []string{"recognise"}, want: `NAME\.Recognise\(`,
-				do: "add it to recognise in server/attach/product.go"},
-			{files: "server/attach/*.go", within: []string{"newProductClient"}, want: `NAME\.New`,
-				do: "add it to newProductClient in server/attach/product.go"},
+			{files: "server/internal/tools/attach/*.go", within: []string{"recognise"}, want: `NAME\.Recognise\(`,
+				do: "add it to recognise in server/internal/tools/attach/product.go"},
+			{files: "server/internal/tools/attach/*.go", within: []string{"newProductClient"}, want: `NAME\.New`,
+				do: "add it to newProductClient in server/internal/tools/attach/product.go"},
 			{files: "server/cmd/raftarium/attach.go", want: `(?i)NAME`,
 				do: "name it in the help in server/cmd/raftarium/attach.go"},
 			{files: "docs/attaching.md", want: `(?i)NAME`, do: "describe it in docs/attaching.md"},

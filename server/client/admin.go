@@ -11,10 +11,10 @@ import (
 	"slices"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/admin/membership"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/internal/system/timeutil"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/membership"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 )
 
 // adminCall is the state of one call that lists or changes the members, or transfers leadership.

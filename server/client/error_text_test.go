@@ -4,7 +4,7 @@ import (
 	"net/http"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

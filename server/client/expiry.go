@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 )
 
 // PutTTL sets a key that expires after the time to live ttl, unless it is renewed or overwritten

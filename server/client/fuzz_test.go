@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 )
 
 // ErrClosed is wrapped by the error of every call that starts after Close or is interrupted by it.

@@ -9,10 +9,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 )
 
 const (

@@ -10,8 +10,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/membership"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/cluster/membership"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -15,7 +15,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 )
 
 // gate is a frontend whose behaviour can be changed. Each change ends all running requests.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 )
 
 // openStream sends a GET request for a streaming response, and verifies that the server belongs to

@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/watch"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/protocol/watch"
 )
 
 const (

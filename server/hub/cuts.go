@@ -8,9 +8,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // cutReport states that one direction of a link is cut.

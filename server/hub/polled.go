@@ -7,7 +7,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/timeseries"
+	"github.com/raftarium/raftarium/server/internal/hub/timeseries"
 )
 
 // polledLag is the playback delay that replaces Lag when the hub only polls the servers' status.

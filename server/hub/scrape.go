@@ -14,7 +14,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/events/timeseries"
+	"github.com/raftarium/raftarium/server/internal/hub/timeseries"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -66,7 +66,7 @@ const fixesOf = ({ name, uri }) => (name === SCRIPT ? "" : parts(uri, ["fixes"])
 /**
  * withLinkedFixes returns a lesson's URI with the fixes that a query names. A share link, which has an
  * edition, names none only if it is from release 0.12 or earlier. The URI then names none either, as
- * in that release. raft/shared does the same.
+ * in that release. internal/runs/sharelink does the same.
  * @param {{name: string, uri: string}} tour @param {string} search
  */
 export function withLinkedFixes({ name, uri }, search) {
@@ -93,7 +93,7 @@ export function fromPage(search) {
 	const attach = query.get("attach");
 	if (attach) return liveUri(attach).split("#")[0];
 	// The first cluster that somebody sees has no pre-votes: they are the hardest idea, and would come
-	// first. raft/shared reads a bare address in the same way.
+	// first. internal/runs/sharelink reads a bare address in the same way.
 	const bare = ![...KEYS, ...MORE, ...SWITCHES].some(key => query.has(key));
 	return simUri(simOf(search)) + (bare ? "&preVote=off" : more(search));
 }

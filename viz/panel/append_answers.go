@@ -2,7 +2,7 @@ package panel
 
 // This file writes the results of the user's requests: answers and branches.
 
-import "github.com/raftarium/raftarium/internal/denial"
+import "github.com/raftarium/raftarium/internal/traces/framing/denial"
 
 func writeAnswers(w *writer, as []Answer) {
 	w.list("answers")

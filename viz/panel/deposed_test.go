@@ -4,9 +4,9 @@ import (
 	"regexp"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // whysOf plays a scenario and returns the texts of the "Why" panel in order, without repetitions.

@@ -8,11 +8,11 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/raftarium/raftarium/internal/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/history"
-	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -4,10 +4,10 @@ import (
 	"encoding/json"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/testenv/tracetest"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/trace/tracetest"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // FuzzView shows whatever can be decoded in the panels: it never fails, and is always JSON.

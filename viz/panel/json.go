@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"github.com/raftarium/raftarium/internal/text/labels"
-	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/explain/labels"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 )
 
 // writer appends JSON. It puts the commas itself: a value needs one unless it is the first of its

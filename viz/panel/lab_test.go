@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

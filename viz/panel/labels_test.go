@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/text/labels"
+	"github.com/raftarium/raftarium/internal/explain/labels"
 )
 
 func TestARowQuotesANameThatIsARole(t *testing.T) {

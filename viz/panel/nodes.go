@@ -1,12 +1,12 @@
 package panel
 
 import (
-	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // A server without a quorum requests pre-votes several times per second. The event list must

@@ -9,7 +9,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/eventicon"
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/verbatim"

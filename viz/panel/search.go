@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 )
 

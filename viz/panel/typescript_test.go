@@ -16,9 +16,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 

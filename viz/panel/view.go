@@ -2,10 +2,10 @@ package panel
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/explain/labels"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/text/labels"
-	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/inspect"

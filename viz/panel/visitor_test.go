@@ -12,12 +12,12 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // visit plays a script whose lines are separated by semicolons. It returns the rows of the event
@@ -29,7 +29,7 @@ func visit(t *testing.T, script string) (rows []string, said, headline string) {
 		t.Fatal(err)
 	}
 	result, _ := s.Run()
-	uri, err := shared.Address(s, result) // a link has the commands, as in the page
+	uri, err := sharelink.Address(s, result) // a link has the commands, as in the page
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,8 +1,8 @@
 package player
 
 import (
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // Place is where a branch begins: behind the run's events so far as they are shown, and at the

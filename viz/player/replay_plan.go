@@ -5,9 +5,9 @@ package player
 // server reacts no sooner than replayPause after the cause.
 
 import (
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // The wall-clock durations of a replay.

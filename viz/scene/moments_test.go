@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/momenttest"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/viz/internal/momenttest"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 

@@ -5,7 +5,7 @@ package scene_test
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/viz/internal/momenttest"
+	"github.com/raftarium/raftarium/internal/testenv/momenttest"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/scene"
 )
@@ -39,7 +39,7 @@ func visitedCluster(t *testing.T, steps string) (*playback, raft.Time) {
 		t.Fatal(err)
 	}
 	result, _ := s.Run() // some scripts break Raft on purpose
-	uri, err := shared.Address(s, result)
+	uri, err := sharelink.Address(s, result)
 	if err != nil {
 		t.Fatal(err)
 	}

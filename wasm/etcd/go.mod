@@ -4,7 +4,7 @@ go 1.27.0
 
 replace (
 	github.com/raftarium/raftarium => ../..
-	github.com/raftarium/raftarium/server/engine/etcd => ../../server/engine/etcd
+	github.com/raftarium/raftarium/internal/runs/etcdengine => ../../internal/runs/etcdengine
 )
 
 // These stubs keep protobuf's reflection out of the program, which would triple its size.
@@ -15,7 +15,7 @@ replace (
 
 require (
 	github.com/raftarium/raftarium v0.0.0-20270108114707-7cd2dae633f9
-	github.com/raftarium/raftarium/server/engine/etcd v0.0.0-00010101000000-000000000000
+	github.com/raftarium/raftarium/internal/runs/etcdengine v0.0.0-00010101000000-000000000000
 )
 
 require (

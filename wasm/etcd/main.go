@@ -12,10 +12,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/runs/etcdengine"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/engine/etcd"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
 
@@ -28,7 +28,7 @@ func open(uri string) (trace.Source, error) {
 			"a cluster that begins with disks of another run has Raftarium's engine")
 	}
 	r, err := branch.OpenWith(uri, func(cfg *sim.Config) {
-		cfg.Engine, cfg.EngineName = etcd.New, etcd.Name
+		cfg.Engine, cfg.EngineName = etcdengine.New, etcdengine.Name
 	})
 	if err != nil {
 		return nil, err // returning r would wrap a nil pointer in a non-nil interface

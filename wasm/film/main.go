@@ -25,7 +25,7 @@ import (
 	"image/color"
 	"syscall/js"
 
-	"github.com/raftarium/raftarium/internal/gifstream"
+	"github.com/raftarium/raftarium/wasm/film/gifstream"
 	"github.com/raftarium/raftarium/wasm/film/internal/mp4header"
 )
 

@@ -6,7 +6,7 @@ import (
 	"errors"
 	"syscall/js"
 
-	"github.com/raftarium/raftarium/raft/kept"
+	"github.com/raftarium/raftarium/internal/runs/saveddisks"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
@@ -15,7 +15,7 @@ import (
 // (static/features/offline/kept-disks.js).
 type disks struct{ files js.Value }
 
-var _ kept.Files = disks{}
+var _ saveddisks.Files = disks{}
 
 // Read implements kept.Files.
 func (d disks) Read(file int) []byte { return worker.Bytes(d.files.Call("read", file)) }
@@ -39,7 +39,7 @@ func keep(uri string) (trace.Source, error) {
 		js.Global().Call("postMessage", map[string]any{"about": map[string]any{"lost": text}})
 	}
 	tell("") // what was said of an earlier run of this address is over
-	r, err := kept.Open(uri, find, tell)
+	r, err := saveddisks.Open(uri, find, tell)
 	if err != nil {
 		return nil, err // not r, which would be a source that is nil
 	}
@@ -47,7 +47,7 @@ func keep(uri string) (trace.Source, error) {
 }
 
 // find waits for the files of a cluster.
-func find(name string) kept.Files {
+func find(name string) saveddisks.Files {
 	found := make(chan js.Value, 1)
 	take := js.FuncOf(func(_ js.Value, args []js.Value) any {
 		found <- args[0]

@@ -13,10 +13,10 @@ import (
 	"strings"
 	"syscall/js"
 
+	"github.com/raftarium/raftarium/internal/runs/export"
+	"github.com/raftarium/raftarium/internal/runs/whatif"
 	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/export"
-	"github.com/raftarium/raftarium/raft/moment"
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
@@ -70,7 +70,7 @@ func (k *kit) begin(uri string) (trace.Source, error) {
 		return nil, err
 	}
 	key, _ := ev.Body.(trace.KeyFrame)
-	r, err := moment.Open(uri, &key)
+	r, err := whatif.Open(uri, &key)
 	if err != nil {
 		return nil, err // not r, which would be a source that is nil
 	}

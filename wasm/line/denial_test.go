@@ -3,7 +3,7 @@ package line
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

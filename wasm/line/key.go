@@ -6,7 +6,7 @@ package line
 // part of a URI.
 
 import (
-	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -6,10 +6,10 @@ import (
 	"syscall/js"
 
 	"github.com/raftarium/raftarium/internal/text/verbatim"
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 )
 
-var verdicts = [...]string{told.Holds: "holds", told.Broken: "broken", told.Open: "open"}
+var verdicts = [...]string{livelinear.Holds: "holds", livelinear.Broken: "broken", livelinear.Open: "open"}
 
 // judge takes what clients were told since the last time (told.Batch) and tells the page what that
 // comes to. Any program does it, so that the page has one for it already.
@@ -18,7 +18,7 @@ func (w *Worker) judge(batch js.Value) {
 	defer verbatim.SetEnabled(false) // this program may also write recordings and exports
 	r, next, err := w.clients.Take(Bytes(batch))
 	if err != nil {
-		r.Verdict, r.Text = told.Open, err.Error()
+		r.Verdict, r.Text = livelinear.Open, err.Error()
 	}
 	evidence := []any{}
 	for _, e := range r.Evidence {

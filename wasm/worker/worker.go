@@ -8,7 +8,7 @@ package worker
 import (
 	"syscall/js"
 
-	"github.com/raftarium/raftarium/raft/check/told"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/wasm/internal/yield"
@@ -30,7 +30,7 @@ type Worker struct {
 	yield   func()
 	clock   js.Value // the browser's; package time would weigh 37 kB
 	ask     func(wish js.Value)
-	clients told.Follower
+	clients livelinear.Follower
 	changed simulation // since the last checkpoint; nil if none
 
 	idleRequests int // unanswered calls of reportIdle

@@ -6,11 +6,11 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 )
 
 // assess returns the assessment at the end of a script.
@@ -24,7 +24,7 @@ func assess(t *testing.T, script string) *assessment.Assessment {
 	if err != nil {
 		t.Fatal(err)
 	}
-	link, err := shared.Address(s, result)
+	link, err := sharelink.Address(s, result)
 	if err != nil {
 		t.Fatal(err)
 	}

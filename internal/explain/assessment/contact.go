@@ -4,8 +4,8 @@ package assessment
 // injected fault from the one who injected it, but of any other fault only from these reports.
 
 import (
-	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -21,8 +21,8 @@
 //  4. In internal/testenv/statustest, add a fault to blind.go, report it in blind_monitor.go, and
 //     check it in check_health.go.
 //
-// For etcd, detect the condition in server/internal/foreign/etcd/inference, and list it in
+// For etcd, detect the condition in server/internal/tools/attach/etcd/inference, and list it in
 // docs/etcd.md. In kinds.go, set the kind's Inferred wording where the usual wording would not be
-// true. Instead of step 4, record an incident, as server/attach/testdata/incidents/README.md
+// true. Instead of step 4, record an incident, as server/internal/tools/attach/testdata/incidents/README.md
 // describes.
 package condition

@@ -1,6 +1,6 @@
 package condition
 
-import "github.com/raftarium/raftarium/internal/eventicon"
+import "github.com/raftarium/raftarium/internal/explain/eventicon"
 
 // Kind is a kind of condition. A lower value is a greater threat to writes, and takes precedence in
 // the headline. The values are not stored anywhere, so a new kind can be inserted at its rank.

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // The capacities of a Ring.

@@ -4,7 +4,7 @@ package history
 // kinds Detail and Other cover many things. Stored events cannot be changed, so this file derives
 // the topic of those from their icons. No other code may draw conclusions from an icon.
 
-import "github.com/raftarium/raftarium/internal/eventicon"
+import "github.com/raftarium/raftarium/internal/explain/eventicon"
 
 // topic is a coarse classification of an Event.
 type topic uint8

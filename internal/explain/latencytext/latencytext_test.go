@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 func TestNoSentenceBlamesADiskOrALink(t *testing.T) {

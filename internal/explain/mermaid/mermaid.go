@@ -13,8 +13,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/labels"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/text/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 

@@ -8,13 +8,13 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // run holds the receipts of a scenario that was replayed from its link, as the page does.
@@ -34,7 +34,7 @@ func replay(t *testing.T, script string) *run {
 	if err != nil {
 		t.Fatal(err)
 	}
-	uri, err := shared.Address(s, result)
+	uri, err := sharelink.Address(s, result)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Package ruleoff removes the reasons that a bug makes untrue from the sentences about events.
 //
 // A core with a bug of package raft/mutant records the same notes as a correct one, and package
-// raft/world explains each note with the rule that normally leads to it. The events cannot record
+// internal/traces/world explains each note with the rule that normally leads to it. The events cannot record
 // the difference, because that would change the event hashes that share links verify.
 package ruleoff
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // InferredMark precedes an inferred phrase.

@@ -1,5 +1,5 @@
 // Package sequence turns a range of events into the rows of a sequence diagram. Package
-// internal/sequencesvg draws the rows, and package internal/explain/mermaid writes them as text.
+// viz/sequencesvg draws the rows, and package internal/explain/mermaid writes them as text.
 //
 // It works in two phases:
 //

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/text/servernames"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -6,8 +6,8 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
@@ -59,7 +59,7 @@ func (e *server) finishRead(b *step.CourseBody) {
 // reportRead reports that the latest read, whose result has reached its client now, is not
 // linearizable. The wrong decision is the server's response to that read, or its earlier refusal of
 // the write that the read returned.
-func (s *Session) reportRead(ruling told.Ruling, now raft.Time) {
+func (s *Session) reportRead(ruling livelinear.Ruling, now raft.Time) {
 	decision := s.clients.lastReader
 	f := &judge.Finding{Rule: &judge.Linearizable,
 		Title: "A client read a value that was out of date"}

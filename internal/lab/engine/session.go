@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/judge"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/rng"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -110,7 +110,7 @@ type Session struct {
 	entries  map[dialect.Mark]raft.Entry // log entries as the page draws them
 	clients  clients
 	tracker  faultTracker
-	reads    *told.Judge // nil if reads are not checked
+	reads    *livelinear.Judge // nil if reads are not checked
 	events   int64
 
 	outages       outageTracker
@@ -135,7 +135,7 @@ func NewSession(cfg Config, cluster *sim.Config) *Session {
 		IgnoresAnswers: cfg.IgnoresAnswers,
 		ReadsSnapshots: cfg.Program.Info().Tester.ReadsSnapshots})
 	if !cfg.IgnoresAnswers && (!s.course || cfg.Program.Info().Reads) {
-		s.reads = told.NewJudge(false)
+		s.reads = livelinear.NewJudge(false)
 	}
 	cluster.Engine, cluster.EngineName = s.start, trace.LabEngine
 	return s
@@ -216,7 +216,7 @@ func (s *Session) checkReads(ev *trace.Event) {
 		return
 	}
 	ruling := s.reads.Rule()
-	if ruling.Verdict != told.Broken {
+	if ruling.Verdict != livelinear.Broken {
 		return
 	}
 	s.reportRead(ruling, ev.At)

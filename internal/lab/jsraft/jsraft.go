@@ -37,7 +37,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 )
 
 // MaxSource is the size in bytes of the largest file that New accepts.

@@ -10,9 +10,9 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/dialect"
 	"github.com/raftarium/raftarium/internal/lab/step"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 func record(t *testing.T, source string, boot step.Boot) *cluster {

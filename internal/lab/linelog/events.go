@@ -4,7 +4,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

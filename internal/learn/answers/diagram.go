@@ -12,10 +12,10 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/learn/playback"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 var cueKinds = map[string]sequence.CueKind{

@@ -7,10 +7,10 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/answers"
 	"github.com/raftarium/raftarium/internal/learn/answers/pages"
 	"github.com/raftarium/raftarium/internal/learn/course"
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 // The page's build makes the same check, but only after it has played all lessons and exhibits.

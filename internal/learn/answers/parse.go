@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 )
 
 var (

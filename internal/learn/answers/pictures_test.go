@@ -12,9 +12,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/translation"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/sequencetest"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 	"github.com/raftarium/raftarium/viz/still"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/player"
 	"github.com/raftarium/raftarium/viz/scene"
@@ -183,7 +183,7 @@ func (r *Run) simulate(name string) error {
 	}
 
 	r.Layout = s.Layout
-	r.URI, err = shared.Address(s, result)
+	r.URI, err = sharelink.Address(s, result)
 	return err
 }
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/learn/exhibits"
-	"github.com/raftarium/raftarium/raft/scenario"
+	"github.com/raftarium/raftarium/internal/runs/museum/exhibits"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 

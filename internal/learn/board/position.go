@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/text/labels"
+	"github.com/raftarium/raftarium/internal/explain/labels"
 	"github.com/raftarium/raftarium/raft"
 )
 

@@ -10,9 +10,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 )
 
 // A step plays slowed down by the factor slowMotion, so that a message takes about a second. Its
@@ -63,7 +63,7 @@ func (s *script) compile() (Run, error) {
 		return Run{}, fmt.Errorf("%w\n%s", err, result.Text())
 	}
 
-	uri, err := shared.Address(parsed, result)
+	uri, err := sharelink.Address(parsed, result)
 	if err != nil {
 		return Run{}, err
 	}

@@ -7,12 +7,12 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/goal"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 const settings = `title goal; nodes 3; preVote off; checkQuorum off; delay 20ms; jitter 0ms;
@@ -43,7 +43,7 @@ func play(t *testing.T, script string) (*world.Timeline, raft.Time) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	uri, err := shared.Address(s, result)
+	uri, err := sharelink.Address(s, result)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
@@ -62,7 +62,7 @@ func TestLessonCaptionsDescribeWhatIsShown(t *testing.T) {
 			since := raft.Time(-1)
 			for i, claims := range claimsByStep(r, l.Steps) {
 				if err := checkStep(l.URI, l.Steps[i], since, claims); err != nil {
-					t.Errorf("raft/scenario/library/%s.txt, step %d (%.40s...): %v", s.Name, i+1,
+					t.Errorf("internal/runs/scenario/library/%s.txt, step %d (%.40s...): %v", s.Name, i+1,
 						l.Steps[i].Text, err)
 				}
 				since = raft.Time(l.Steps[i].At)

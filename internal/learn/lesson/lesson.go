@@ -6,8 +6,8 @@ import (
 	"cmp"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/learn/playback"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/viz/scene"
 	"github.com/raftarium/raftarium/viz/still"
 )

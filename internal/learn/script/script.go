@@ -11,9 +11,9 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 

@@ -10,8 +10,8 @@ import (
 	"testing"
 	"unicode/utf16"
 
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 )
 
 func TestExamplesHold(t *testing.T) {
@@ -35,7 +35,7 @@ func TestASharedLessonHasTheEventsOfTheOriginal(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		want, _ := shared.Address(s, original)
+		want, _ := sharelink.Address(s, original)
 		source, _ := scenario.Source(name)
 		packed := strings.NewReader(strings.TrimPrefix(Fragment(source), "#v1="))
 		text, err := io.ReadAll(flate.NewReader(base64.NewDecoder(base64.RawURLEncoding, packed)))

@@ -16,9 +16,9 @@ import (
 	"unicode"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 // picture compares the body of a picture with its diagram.

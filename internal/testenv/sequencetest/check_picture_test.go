@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 func TestThePictureCheckRejectsShapesThatTouch(t *testing.T) {

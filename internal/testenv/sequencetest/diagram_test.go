@@ -13,13 +13,13 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/runs/museum"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 var runs = flag.Uint64("runs", 0, "the number of random runs; by default 1000, or 12 with -short")

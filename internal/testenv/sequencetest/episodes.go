@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 // laptopWidth is the width of the diagram in a window of 1366 by 768 pixels.

@@ -10,10 +10,10 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 const (

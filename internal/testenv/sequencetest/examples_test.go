@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 const electS1 = "set elections manual\ncampaign S1\nrun 200ms\n"

@@ -7,10 +7,10 @@ import (
 	"os"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/internal/testenv/statustest"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/scenario"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )

@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 func TestKeysAndValuesStayTextAndStayInThePicture(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"math/rand/v2"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // silenceTimeout is how long a hub waits for a server's events before it reports it as silent.

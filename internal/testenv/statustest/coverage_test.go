@@ -9,13 +9,13 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/runs/museum"
+	"github.com/raftarium/raftarium/internal/runs/scenario"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
-	"github.com/raftarium/raftarium/raft/museum"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/scenario"
-	"github.com/raftarium/raftarium/raft/shared"
 )
 
 // checksPerKind is how many moments with a kind TestEveryKindIsProduced checks at most.
@@ -56,7 +56,7 @@ func (c *coverage) play(s *scenario.Scenario) {
 	if err != nil {
 		c.t.Fatalf("%s: %v", s.Name, err)
 	}
-	link, err := shared.Address(s, result)
+	link, err := sharelink.Address(s, result)
 	if err != nil {
 		c.t.Fatalf("%s: %v", s.Name, err)
 	}

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/swarm"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/sim/swarm"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 

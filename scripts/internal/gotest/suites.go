@@ -30,10 +30,10 @@ var (
 	// through other programs, such as 'go list' and Node.js, which Go's test cache cannot see.
 	uncacheable = regexp.MustCompile(`/raftarium/(scripts/tidy|static)$`)
 	// concurrent matches the packages that the race detector runs, except for those that notRaced
-	// matches. server/wire and store/simtest start no goroutines. The lab's tests compile
+	// matches. server/wire and internal/testenv/simtest start no goroutines. The lab's tests compile
 	// WebAssembly, which takes ten times as long under the race detector.
 	concurrent = regexp.MustCompile(
-		`/raftarium/(server|store|internal/childproc|scripts/soak)(/|$)`)
+		`/raftarium/(server|store|internal/system/childproc|scripts/soak)(/|$)`)
 	notRaced = regexp.MustCompile(`/(wire|simtest)$|/server/internal/lab(/|$)`)
 	// sequential matches the packages of the suite "race" that run without the race detector,
 	// because neither they nor their tests share data between goroutines.

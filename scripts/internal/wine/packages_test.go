@@ -25,9 +25,9 @@ func init() { deleteatFallback = true }
 func TestThePackagesWithCodeForWindowsPassTheirTests(t *testing.T) {
 	p := newPrefix(t)
 	for pkg, tests := range map[string]string{
-		"internal/inuse":          ".",
+		"internal/system/inuse":          ".",
 		"internal/text/humanize":  ".",
-		"server/internal/console": ".",
+		"server/internal/cli/console": ".",
 		"store":                   "^TestFile$|VirusScanner",
 	} {
 		t.Run(pkg, func(t *testing.T) {

@@ -4,8 +4,8 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 func TestPrintedCommandsQuoteTheirPaths(t *testing.T) {

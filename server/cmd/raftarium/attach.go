@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/console"
-	"github.com/raftarium/raftarium/server/internal/foreign/connect"
-	"github.com/raftarium/raftarium/server/internal/web/relay"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/tools/attach"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/relay"
 )
 
 // maxPasswordBytes limits the size of a password or token file.

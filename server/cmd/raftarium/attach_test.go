@@ -18,9 +18,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
-	"github.com/raftarium/raftarium/server/internal/foreign/connect"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
 
 	"github.com/raftarium/raftarium/internal/testenv"
 )

@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/foreign/connect"
-	"github.com/raftarium/raftarium/server/internal/foreign/etcd/etcdctl"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd/etcdctl"
 )
 
 // etcdctlNames maps our TLS flags to the equivalent etcdctl settings.

@@ -9,11 +9,11 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
-	"github.com/raftarium/raftarium/server/internal/web/relay"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/tools/attach"
+	"github.com/raftarium/raftarium/server/internal/tools/attach/relay"
 	"github.com/spf13/cobra"
 )
 

@@ -9,8 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
 

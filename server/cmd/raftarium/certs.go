@@ -10,11 +10,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/certnames"
-	"github.com/raftarium/raftarium/server/internal/admin/clusterinit"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/certnames"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 

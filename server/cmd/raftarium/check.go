@@ -10,16 +10,16 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/internal/text/servernames"
+	"github.com/raftarium/raftarium/internal/traces/linear"
+	"github.com/raftarium/raftarium/internal/traces/livelinear"
+	"github.com/raftarium/raftarium/internal/traces/servernames"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
-	"github.com/raftarium/raftarium/raft/check/linear"
-	"github.com/raftarium/raftarium/raft/check/told"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/recording"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
 )
 
 func checkCommand() *cobra.Command {
@@ -63,7 +63,7 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 	}
 	f := findings{path: path, whole: src.Complete, lost: src.Lost, end: src.End,
 		behind: src.Trailing, names: servernames.Of(&src.Header)}
-	c, h := check.New(src.Header), told.NewHistory(mostOperations)
+	c, h := check.New(src.Header), livelinear.NewHistory(mostOperations)
 	for {
 		ev, err := src.Next()
 		if errors.Is(err, io.EOF) {
@@ -222,7 +222,7 @@ func (f *findings) properties(out io.Writer, c *check.Checker) {
 
 // clients judges what clients were told, and says it in the line of a property. With anything,
 // others may have written before.
-func (f *findings) clients(out io.Writer, h *told.History, anything bool) {
+func (f *findings) clients(out io.Writer, h *livelinear.History, anything bool) {
 	r := linear.Judge(h.Operations(), anything)
 	status, why := check.Holds, ""
 	switch {

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // A recording of a live cluster starts mid-run, so some properties cannot be checked. The check

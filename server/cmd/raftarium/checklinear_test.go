@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // What clients were told is judged when it is asked for: a made-up answer of a cluster that works

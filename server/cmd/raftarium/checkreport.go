@@ -6,10 +6,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // checkedProperty is the result for one property in the output of 'check --json'.

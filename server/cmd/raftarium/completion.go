@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 )
 
 // Shell completion queries the cluster while the user waits, so it has tight limits.

@@ -13,8 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -9,8 +9,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // awaitStatus runs status until its output contains a text, and returns the output and the error.

@@ -6,8 +6,8 @@ import (
 	"io"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/datadir"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
 	"github.com/raftarium/raftarium/store"
 )
 

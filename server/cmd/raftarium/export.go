@@ -11,13 +11,13 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
+	"github.com/raftarium/raftarium/internal/runs/export"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/export"
-	"github.com/raftarium/raftarium/server/cmd/raftarium/internal/diagram"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/outfile"
-	"github.com/raftarium/raftarium/server/internal/admin/recording"
-	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
+	"github.com/raftarium/raftarium/server/internal/tools/diagram"
+	"github.com/raftarium/raftarium/server/internal/tools/outfile"
 	"github.com/raftarium/raftarium/viz/still"
 )
 

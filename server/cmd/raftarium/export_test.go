@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // exported runs the command and gives what it wrote.

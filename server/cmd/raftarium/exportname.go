@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/raft/export"
+	"github.com/raftarium/raftarium/internal/runs/export"
 )
 
 // formatsOfExtension returns the values of --as that fit a lower-case extension such as ".svg".

@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -12,9 +12,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/datadir"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
 )
 
 // TestAllGroupsAreSavedAndRestored uses one group from --groups and a ledger group that is added

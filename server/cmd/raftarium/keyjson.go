@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

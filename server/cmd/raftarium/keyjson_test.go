@@ -3,7 +3,7 @@ package main
 import (
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 )
 
 func checkTTLsInJSON(t *testing.T, s *served) {

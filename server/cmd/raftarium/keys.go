@@ -9,10 +9,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 )
 
 // kvHelp is the last paragraph in the help of every key-value command.

@@ -15,13 +15,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/system/childproc"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -21,10 +21,10 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/native"
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
 	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/outfile"
-	"github.com/raftarium/raftarium/server/internal/lab/pageserver"
-	"github.com/raftarium/raftarium/server/internal/lab/session"
+	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/tools/lab/pageserver"
+	"github.com/raftarium/raftarium/server/internal/tools/lab/session"
+	"github.com/raftarium/raftarium/server/internal/tools/outfile"
 )
 
 // labOptions holds the flags and arguments of the lab command.

@@ -9,12 +9,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/console"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/lockrun"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/lockrun"
 )
 
 const (

@@ -11,8 +11,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // lockScript is a shell script in which $LOCK stands for 'raftarium lock' with the test's cluster.

@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 var rewrite = flag.Bool("rewrite", false, "write what is said into the golden file")

@@ -11,7 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/membership"
+	"github.com/raftarium/raftarium/server/internal/cluster/membership"
 )
 
 func TestARefusedMembershipChangeNamesTheServerInTheWay(t *testing.T) {

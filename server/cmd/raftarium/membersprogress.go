@@ -7,10 +7,10 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/membership"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
-	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/cluster/membership"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 

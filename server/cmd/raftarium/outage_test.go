@@ -12,7 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/server/wire"
 
-	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/testenv"
 )
 

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 )
 
 // These are the paragraphs about failures in the help of a command that uses reserveStatusOne.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/admin/outfile"
+	"github.com/raftarium/raftarium/server/internal/tools/outfile"
 )
 
 // forceFlag registers --force for the output files of the given flags, such as "--out". It takes

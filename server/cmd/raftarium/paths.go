@@ -14,9 +14,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftarium/raftarium/server/internal/admin/clusterinit"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/homedir"
+	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/cli/homedir"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/clusterinit"
 )
 
 // The placeholders that mark a path: in the help text of a flag, and in the usage line of a

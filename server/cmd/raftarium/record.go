@@ -3,8 +3,8 @@ package main
 import (
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/admin/recording"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
 
 func recordCommand() *cobra.Command {

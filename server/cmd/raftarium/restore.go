@@ -17,13 +17,13 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/admin/repair"
-	"github.com/raftarium/raftarium/server/internal/console"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/repair"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
 
 // restoreOptions holds the flags of the restore command.

@@ -14,15 +14,15 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 	"github.com/raftarium/raftarium/store"
 )
 
 // sampleBackup has the groups first, log and orders.
-var sampleBackup = filepath.Join("..", "..", "internal", "admin", "backup", "testdata", "format2.backup")
+var sampleBackup = filepath.Join("..", "..", "internal", "node", "backup", "testdata", "format2.backup")
 
 // restoreProcess returns a restore into DATA/S1 and DATA/S2, and those directories.
 func restoreProcess(t *testing.T, data string) (*exec.Cmd, []string) {

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // TestIndexesAfterARestore restores a backup that lacks the last writes, with and without a

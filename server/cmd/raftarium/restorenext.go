@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
-	"github.com/raftarium/raftarium/server/internal/admin/repair"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
+	"github.com/raftarium/raftarium/server/internal/tools/admin/repair"
 )
 
 // Step 2 of the instructions that printNext prints, for one server and for several.

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
 )
 
 func TestRestoreInstructionsFitTheOldCluster(t *testing.T) {

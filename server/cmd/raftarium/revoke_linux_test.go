@@ -9,8 +9,8 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/raftarium/raftarium/internal/denial"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

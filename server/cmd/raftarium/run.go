@@ -11,12 +11,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
-	"github.com/raftarium/raftarium/server/supervisor"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
+	"github.com/raftarium/raftarium/server/internal/tools/supervisor"
+	"github.com/raftarium/raftarium/server/internal/tools/web/pagebuild"
 )
 
 // runOptions is what the command line says of a local cluster.

@@ -12,11 +12,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/raftarium/raftarium/internal/childproc"
-	"github.com/raftarium/raftarium/server/attach"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/remote"
-	"github.com/raftarium/raftarium/server/internal/foreign/etcd/runner"
+	"github.com/raftarium/raftarium/internal/system/childproc"
+	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/tools/attach"
+	"github.com/raftarium/raftarium/server/internal/tools/remote"
+	"github.com/raftarium/raftarium/server/internal/tools/supervisor/etcdrunner"
 )
 
 // etcdRunFlags is the set of run flags that may be used with --engine etcd.
@@ -45,7 +45,7 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 	defer stop()
 
 	lines := newMessageQueue()
-	e, err := runner.Start(ctx, runner.Config{Program: o.etcd, Dir: o.cfg.Dir,
+	e, err := etcdrunner.Start(ctx, etcdrunner.Config{Program: o.etcd, Dir: o.cfg.Dir,
 		Nodes: o.cfg.Nodes, Restart: o.restart == "always", Build: version(),
 		Page: attach.Access{Listen: o.cfg.Listen, AllowHosts: o.cfg.AllowHosts,
 			AllowOrigins: o.cfg.AllowOrigins}, Log: logger(o.logLevel), Tell: lines.add},

@@ -6,10 +6,10 @@ import (
 	"io"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/console"
-	"github.com/raftarium/raftarium/server/internal/web/pagebuild"
-	"github.com/raftarium/raftarium/server/internal/web/pagelinks"
-	"github.com/raftarium/raftarium/server/internal/web/qrcode"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/tools/web/pagebuild"
+	"github.com/raftarium/raftarium/server/internal/tools/web/pagelinks"
+	"github.com/raftarium/raftarium/server/internal/tools/web/qrcode"
 )
 
 // printRunAccess prints who can use the cluster of 'raftarium run', and what they need.

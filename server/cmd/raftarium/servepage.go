@@ -11,7 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/node/api"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // rootText is served to anyone who can reach the port, so it says nothing about this cluster.

@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/hints"
 )
 
 // maxSettingsBytes limits the size of the --config file.

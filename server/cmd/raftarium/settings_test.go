@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
+	"github.com/raftarium/raftarium/internal/system/exit"
 )
 
 // TestSettingsComeFromThreePlaces checks the precedence: flags, then the environment, then the

@@ -7,9 +7,9 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 func TestAnErrorNamesTheFileTheSettingAndTheRemedy(t *testing.T) {

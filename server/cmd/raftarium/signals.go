@@ -9,8 +9,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/server/internal/console"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/internal/system/timeutil"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
 const (

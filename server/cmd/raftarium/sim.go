@@ -16,18 +16,18 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
+	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/internal/simaddress"
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/mutant"
-	"github.com/raftarium/raftarium/raft/shared"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/outfile"
+	"github.com/raftarium/raftarium/server/internal/tools/outfile"
 )
 
 // simOptions is what the command line says of a simulation.
@@ -117,7 +117,7 @@ func (o *simOptions) cluster(spanGiven bool) (*sim.Cluster, error) {
 	if o.link == "" {
 		return sim.New(o.cfg)
 	}
-	l, err := shared.Read(o.link)
+	l, err := sharelink.Read(o.link)
 	if err != nil {
 		return nil, err
 	}

@@ -12,8 +12,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // certify creates certificates for servers on loopback, and returns the TLS flags for servers and

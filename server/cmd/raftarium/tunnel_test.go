@@ -14,10 +14,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/survey"
-	"github.com/raftarium/raftarium/server/internal/transport/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 )
 
 // publish starts a reverse proxy that publishes one server under the prefix /raft, and returns its

@@ -11,10 +11,10 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/internal/system/hints"
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
-	"github.com/raftarium/raftarium/server/internal/admin/hints"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
 )
 
 // namedArgs returns a validator for positional arguments, given their names as shown in the help.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/admin/exit"
 )
 
 // TestMistakesGetTheRightHint runs command lines that an etcdctl user might type. All of them fail

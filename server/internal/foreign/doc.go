@@ -1,4 +1,4 @@
-// Package foreign groups the clients for other products that use Raft. Package server/attach uses
+// Package foreign groups the clients for other products that use Raft. Package server/internal/tools/attach uses
 // these clients to show such a product's cluster in the web UI.
 //
 //	probe            the Program interface, a shared HTTP client and explanations of errors
@@ -14,7 +14,7 @@
 //     probe.Program. Package rqlite is a short example.
 //  2. Record responses of a real cluster in its testdata directory, and test the client against
 //     them with package probetest.
-//  3. Add the product to recognise and newProductClient in server/attach/product.go.
+//  3. Add the product to recognise and newProductClient in server/internal/tools/attach/product.go.
 //  4. Add the product to the help text of 'raftarium attach' and to the manual.
 //
 // A Go program whose source can be changed needs no client here. It can embed server/adapter

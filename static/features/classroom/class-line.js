@@ -1,4 +1,4 @@
-// A page's connection to its class (server/supervisor/classes.go), which is looked for again when
+// A page's connection to its class (server/internal/tools/supervisor/classes.go), which is looked for again when
 // it is lost.
 
 import { watchHeartbeats, withHeartbeats } from "../../connection/dead-socket.js";

@@ -9,7 +9,7 @@ import { ClassLine, NOT_ALLOWED, WRONG_CREDENTIAL } from "./class-line.js";
 const OFTEN = 200; // milliseconds between two tellings while it plays
 const QUICK = 60;  // and while somebody goes through time by hand: the server takes no more
 
-// Why a class cannot follow a run. The server forwards only these texts (server/supervisor/classprivacy.go).
+// Why a class cannot follow a run. The server forwards only these texts (server/internal/tools/supervisor/classprivacy.go).
 const COPY = "it is a copy of a real cluster, and only the presenter has its data";
 const RECORDING = "it is a recording, and only the presenter has its file";
 const ELSEWHERE = "it is a cluster elsewhere";

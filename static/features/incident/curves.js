@@ -18,7 +18,7 @@ export function bytes(/** @type {number} */ n) {
 const seconds = (/** @type {number} */ s) => span(Math.round(s * 1e6));
 
 /**
- * CURVES lists the charted metrics, by their names in server/internal/events/timeseries.
+ * CURVES lists the charted metrics, by their names in server/internal/hub/timeseries.
  * @type {{name: string, text: string, hint: string, say: (n: number) => string}[]}
  */
 export const CURVES = [

@@ -1,7 +1,7 @@
 // Stores the metrics that a live cluster sends, for the charts of the incident view.
 
 /**
- * @typedef {object} Measured a sample of a server's metrics (server/internal/events/timeseries)
+ * @typedef {object} Measured a sample of a server's metrics (server/internal/hub/timeseries)
  * @property {number} at Unix time in microseconds
  * @property {number} node
  * @property {Record<string, number>} values

@@ -1,5 +1,5 @@
 // The websocket connection to the `raftarium lab` process that serves this page
-// (server/internal/lab/pageserver).
+// (server/internal/tools/lab/pageserver).
 
 import { dropKey, keyFor } from "../../addresses/keys.js";
 

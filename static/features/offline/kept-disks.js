@@ -1,4 +1,4 @@
-// Where this browser keeps the disks of clusters (raft/kept): in files of its own for this page. The
+// Where this browser keeps the disks of clusters (internal/runs/saveddisks): in files of its own for this page. The
 // engine's Worker writes them, and the page wipes them. Who opens a cluster's disks last has them.
 
 const FOLDER = "raftarium-disks";

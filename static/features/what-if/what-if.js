@@ -1,4 +1,4 @@
-// Simulated copies of a live or recorded cluster (raft/moment). A copy's initial state does not fit
+// Simulated copies of a live or recorded cluster (internal/runs/whatif). A copy's initial state does not fit
 // in a URL, so the tab keeps it in sessionStorage.
 
 import { simOf } from "../../addresses/uri.js";

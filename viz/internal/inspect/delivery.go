@@ -3,9 +3,9 @@ package inspect
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // The maximum number of events that each search scans.

@@ -1,7 +1,7 @@
 package narration
 
 import (
-	"github.com/raftarium/raftarium/internal/downcause"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/viz/panel"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 func (p *Panel) encode(picture *sequencesvg.Picture) []byte {

@@ -7,14 +7,14 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/labels"
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
-	"github.com/raftarium/raftarium/internal/text/labels"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/panel"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 )
 
 const (

@@ -4,7 +4,7 @@ package sequencepanel
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/sequence"
-	"github.com/raftarium/raftarium/raft/world"
+	"github.com/raftarium/raftarium/internal/traces/world"
 )
 
 // A new window starts windowEvents before the end of the diagram. It is replaced when that end is

@@ -8,7 +8,7 @@ import (
 
 	"golang.org/x/sys/windows"
 
-	"github.com/raftarium/raftarium/internal/childproc"
+	"github.com/raftarium/raftarium/internal/system/childproc"
 )
 
 const sampleInterval = 100 * time.Millisecond

@@ -22,8 +22,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 // Options configures how a command is run.

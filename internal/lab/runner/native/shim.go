@@ -10,8 +10,8 @@ import (
 	"path/filepath"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/inuse"
 	"github.com/raftarium/raftarium/internal/lab/step"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 )
 
 //go:embed shims/node/*.cjs shims/python/boot.py shims/python/raftarium_shim/*.py

@@ -15,7 +15,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/quickjs"
 	"github.com/raftarium/raftarium/internal/lab/runner/wazerohost"
 	"github.com/raftarium/raftarium/internal/lab/step"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 )
 
 const (

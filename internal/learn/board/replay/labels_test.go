@@ -12,11 +12,11 @@ import (
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
 	"github.com/raftarium/raftarium/internal/learn/playback"
-	"github.com/raftarium/raftarium/internal/sequencesvg"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 	"github.com/raftarium/raftarium/viz/scene"
+	"github.com/raftarium/raftarium/viz/sequencesvg"
 	stillview "github.com/raftarium/raftarium/viz/still"
 	"github.com/raftarium/raftarium/viz/theme"
 )

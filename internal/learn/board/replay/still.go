@@ -3,8 +3,8 @@ package replay
 import (
 	"io"
 
-	"github.com/raftarium/raftarium/internal/downcause"
 	"github.com/raftarium/raftarium/internal/learn/board"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )

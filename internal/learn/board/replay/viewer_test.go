@@ -8,10 +8,10 @@ import (
 
 	"github.com/raftarium/raftarium/internal/learn/board"
 	"github.com/raftarium/raftarium/internal/learn/board/notation"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/raft/world"
 )
 
 // viewer follows a source as the page does, and fails the test at a violation.

@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/scenario"
 )
 
 func TestEachStepHasItsOwnEventsOnALimitedNumberOfPages(t *testing.T) {

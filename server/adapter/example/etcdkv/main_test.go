@@ -9,7 +9,7 @@ import (
 
 	"go.etcd.io/raft/v3/raftpb"
 
-	"github.com/raftarium/raftarium/server/adapter/example/trial"
+	"github.com/raftarium/raftarium/server/adapter/example/internal/trial"
 )
 
 // cluster runs the example's three nodes, each on its own address.

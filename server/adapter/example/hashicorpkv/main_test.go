@@ -13,7 +13,7 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/raftarium/raftarium/server/adapter/example/trial"
+	"github.com/raftarium/raftarium/server/adapter/example/internal/trial"
 )
 
 // layer is a raft.StreamLayer whose connections fail while the link to their peer is cut.

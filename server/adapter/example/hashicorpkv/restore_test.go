@@ -6,7 +6,7 @@ import (
 
 	ours "github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/adapter/example/trial"
+	"github.com/raftarium/raftarium/server/adapter/example/internal/trial"
 )
 
 // TestARestoredBackupBreaksNoCheck restores a backup on the leader, which leaves a gap in the log,

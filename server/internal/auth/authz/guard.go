@@ -20,9 +20,9 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // Guard authorizes HTTP and websocket requests. Its fields must not change after first use.

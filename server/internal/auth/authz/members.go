@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // fromMember reports whether a request is authenticated with the cluster secret, either by an HMAC

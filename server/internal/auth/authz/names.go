@@ -7,8 +7,8 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // HostNames parses a user-supplied list of host names. See server.HostNames.

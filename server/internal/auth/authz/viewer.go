@@ -9,7 +9,7 @@ import (
 	"errors"
 	"net/http"
 
-	"github.com/raftarium/raftarium/internal/denial"
+	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 )
 
 // streamRule is what a request's context holds under streamRuleKey.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/boundedfile"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 )
 
 const (

@@ -16,7 +16,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/atomicfile"
+	"github.com/raftarium/raftarium/internal/system/atomicfile"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -9,8 +9,8 @@ import (
 	"os"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/boundedfile"
-	"github.com/raftarium/raftarium/raft/textfile"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 )
 
 // maxPEMBytes limits the size of a PEM file. A bundle of all public CAs has less than 1 MiB.

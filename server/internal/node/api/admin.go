@@ -6,12 +6,12 @@ import (
 	"io"
 	"net/http"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
+	"github.com/raftarium/raftarium/internal/text/textfile"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/textfile"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/node/writeparams"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

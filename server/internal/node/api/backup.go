@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/admin/backup"
+	"github.com/raftarium/raftarium/server/internal/node/backup"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )

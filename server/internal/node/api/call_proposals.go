@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // proposalTracker determines whether a call of a handler may have changed the replicated state, in

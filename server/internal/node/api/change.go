@@ -9,13 +9,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/groupsync"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // checkExpiring validates a request that uses a TTL feature, and accepts any other request. It

@@ -9,8 +9,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
 )

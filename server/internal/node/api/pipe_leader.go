@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/chanlock"
+	"github.com/raftarium/raftarium/internal/system/chanlock"
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 	"github.com/raftarium/raftarium/server/wire"
 )

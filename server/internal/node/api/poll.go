@@ -10,8 +10,8 @@ import (
 	"sync"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/node/groupsync"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -9,9 +9,9 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/events/stream"
 	"github.com/raftarium/raftarium/server/internal/node/writeparams"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
 )
 
 // Routes returns the handler for all API routes. The caller must wrap it with Guard.Wrap.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/callbacks"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // This file decides which requests a server still accepts while it shuts down.

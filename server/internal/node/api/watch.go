@@ -14,9 +14,9 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/node/watch"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/watch"
 )
 
 const watchPath = "/v1/watch"

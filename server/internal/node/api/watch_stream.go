@@ -11,8 +11,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/watch"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/watch"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -15,7 +15,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // Kind is a kind of callback. Kinds can be combined into a set.

@@ -6,7 +6,7 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 )
 
 // This file cancels handlers and closes their connections. http.Server cannot do that for a

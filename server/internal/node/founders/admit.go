@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
 )
 
 // Verdict says what to do with a message.

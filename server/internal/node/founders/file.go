@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/text/textfile"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/textfile"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

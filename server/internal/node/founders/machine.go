@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -18,7 +18,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -8,8 +8,8 @@ import (
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/metafile"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -6,10 +6,10 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )

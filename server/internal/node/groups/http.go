@@ -6,13 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/api"
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
 	"github.com/raftarium/raftarium/server/internal/node/groupsync"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
-	"github.com/raftarium/raftarium/server/internal/transport/errcode"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
+	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -6,10 +6,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
-	"github.com/raftarium/raftarium/server/internal/timeutil"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/node/peers"
 	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )

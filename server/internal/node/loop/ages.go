@@ -7,7 +7,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 )
 

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/transport/peers"
+	"github.com/raftarium/raftarium/server/internal/node/peers"
 )
 
 // This file has the methods that other goroutines use to inspect and control a node. Client

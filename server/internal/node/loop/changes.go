@@ -2,7 +2,7 @@ package loop
 
 import (
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/watch"
+	"github.com/raftarium/raftarium/server/internal/protocol/watch"
 )
 
 // These limits on watches apply per group and per server.

@@ -8,7 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/raftarium/raftarium/internal/logwatch"
+	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
-	"github.com/raftarium/raftarium/server/internal/events/historyfile"
+	"github.com/raftarium/raftarium/server/internal/node/historyfile"
 	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 )
 

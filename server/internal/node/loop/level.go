@@ -5,7 +5,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
-	"github.com/raftarium/raftarium/server/internal/node/levels"
+	"github.com/raftarium/raftarium/server/internal/protocol/levels"
 	"github.com/raftarium/raftarium/store"
 )
 

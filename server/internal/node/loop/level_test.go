@@ -6,7 +6,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/levels"
+	"github.com/raftarium/raftarium/server/internal/protocol/levels"
 )
 
 func TestAWriteOfAFutureLevelWaitsForEveryMember(t *testing.T) {

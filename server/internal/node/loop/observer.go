@@ -10,7 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/observation"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/internal/events/historyfile"
+	"github.com/raftarium/raftarium/server/internal/node/historyfile"
 )
 
 // processObserver is shared by the nodes of a server, and runs with the first one.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/mismatch"
+	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
 	"github.com/raftarium/raftarium/store"
 )
 

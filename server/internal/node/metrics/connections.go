@@ -3,7 +3,7 @@ package metrics
 import (
 	"github.com/prometheus/client_golang/prometheus"
 
-	"github.com/raftarium/raftarium/server/internal/transport/connlimit"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 )
 
 // ExposeConnections registers metrics for the number of client connections, their limit and

@@ -10,9 +10,9 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/inuse"
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
+	"github.com/raftarium/raftarium/internal/system/inuse"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 

@@ -26,8 +26,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/server/internal/node/catalog"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/metafile"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/store"
 )
 

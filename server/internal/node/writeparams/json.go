@@ -12,7 +12,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // strictly rejects unknown fields. Duplicate fields and invalid UTF-8 are errors by default.

@@ -13,8 +13,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
-	"github.com/raftarium/raftarium/server/internal/node/ttl"
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 )
 
 // These are the query parameters of a write to one key.

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/raftarium/raftarium/server/internal/transport/respond"
+	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 
 // Route describes the query parameters of one write route.

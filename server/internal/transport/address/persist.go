@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/node/metafile"
+	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -1,9 +1,0 @@
-package attach
-
-import "github.com/raftarium/raftarium/server/internal/foreign/probe"
-
-// tokenClient is the client of a product that authenticates with a token.
-type tokenClient interface {
-	probe.Program
-	UseToken(*probe.Token)
-}
