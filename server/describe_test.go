@@ -6,12 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 type describedJournal struct{ journal }
@@ -43,12 +44,12 @@ func TestStreamsDescribeCommandsUnlessValuesAreWithheld(t *testing.T) {
 		var state trace.State
 		var live, late, relayed trace.Bodies
 		var sentences []string
-		leader.until("the answer", func(it *wire.StreamItem) bool {
+		leader.until("the answer", func(it *framing.StreamItem) bool {
 			if r, ok := it.Event.Body.(trace.Requested); ok && r.Key != "" {
 				t.Error("a request contains its command")
 			}
 			world.Apply(&state, &live, &it.Event)
-			text, _ := world.Sentence(&it.Event, &state)
+			text, _ := eventtext.Sentence(&it.Event, &state)
 			sentences = append(sentences, text)
 			a, ok := it.Event.Body.(trace.Answered)
 			return ok && a.Index == at.Index

@@ -4,10 +4,10 @@ import (
 	"context"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // TestALeaderThatIsShutDownHandsOver: another leads before the old one has ended, by the old one's
@@ -53,7 +53,7 @@ func TestALeaderThatIsShutDownHandsOver(t *testing.T) {
 		t.Error("when it began to drain, no other led")
 	}
 	next := c.leader()
-	candidate := streams[next].until("it stands for election", func(it *wire.StreamItem) bool {
+	candidate := streams[next].until("it stands for election", func(it *framing.StreamItem) bool {
 		d, ok := it.Event.Body.(trace.Decided)
 		if ok && d.Note.Kind == raft.NoteBecamePreCand {
 			t.Errorf("%v asks for votes, as a time-out has passed: %+v", next, d.Note)

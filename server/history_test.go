@@ -9,7 +9,7 @@ import (
 
 	"github.com/coder/websocket"
 
-	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 )
 
 // history opens the event stream with the given request header, and returns the event history that
@@ -24,7 +24,7 @@ func (c *cluster) history(header string) string {
 		c.t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxStream)
+	conn.SetReadLimit(framing.MaxStream)
 	if _, _, err := conn.Read(ctx); err != nil { // skip the stream's header frame
 		c.t.Fatal(err)
 	}
@@ -49,7 +49,7 @@ func TestTheEventHistorySurvivesARestart(t *testing.T) {
 	}
 	c.start(1)
 	c.leader()
-	if told := c.history(wire.HeaderPast); strings.Count(told, `"icon":"leader"`) != 2 {
+	if told := c.history(framing.HeaderPast); strings.Count(told, `"icon":"leader"`) != 2 {
 		t.Errorf("after a restart a hub is told\n%s", told)
 	}
 	if told := c.history("X-Other"); told != "" {

@@ -12,11 +12,11 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // roundTrip sends several requests in one websocket frame, and returns the responses by request ID.
@@ -166,7 +166,7 @@ func TestALargeForwardedPutIsAPutInTheLeadersEvents(t *testing.T) {
 
 	conn := c.dial(t.Context(), c.follower(), multiplex.Path)
 	c.roundTrip(conn, command(1, machine.OpPut, "large", strings.Repeat("v", 100<<10)))
-	leader.until("the request", func(it *wire.StreamItem) bool {
+	leader.until("the request", func(it *framing.StreamItem) bool {
 		r, ok := it.Event.Body.(trace.Requested)
 		if ok && (r.Op != "put" || r.Key != "large") {
 			t.Errorf("the leader received %q with the key %.20q", r.Op, r.Key)

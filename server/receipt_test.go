@@ -5,9 +5,9 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // TestReceiptsHoldTheMessageThatWasSent listens to both ends of a link: a hub that never hears of a
@@ -19,7 +19,7 @@ func TestReceiptsHoldTheMessageThatWasSent(t *testing.T) {
 	from, to := c.stream(leader), c.stream(other)
 	c.must(leader, "PUT", "/v1/kv/x", "a value")
 	sent := map[trace.EventID]trace.Sent{}
-	from.until("the answer", func(it *wire.StreamItem) bool {
+	from.until("the answer", func(it *framing.StreamItem) bool {
 		switch b := it.Event.Body.(type) {
 		case trace.Sent:
 			sent[it.Event.ID] = b
@@ -29,7 +29,7 @@ func TestReceiptsHoldTheMessageThatWasSent(t *testing.T) {
 		return false
 	})
 	appends := 0
-	to.until("the entry has come", func(it *wire.StreamItem) bool {
+	to.until("the entry has come", func(it *framing.StreamItem) bool {
 		d, ok := it.Event.Body.(trace.Delivered)
 		s, known := sent[d.Msg]
 		if !ok || !known {

@@ -17,6 +17,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -226,7 +227,7 @@ func (c *rotatingCluster) rotateUnderWrites(rotate func()) {
 	defer hub.New(cfg).Close()
 
 	// Each server sends the header once on every lane that it accepts.
-	const peerLanes, streams = "(?i)Raftarium-Lanes: ", "(?i)" + wire.HeaderCalm + ": "
+	const peerLanes, streams = "(?i)Raftarium-Lanes: ", "(?i)" + framing.HeaderCalm + ": "
 	const pipes = `GET /v1/pipe HTTP/1.1\r\n(\S+: .+\r\n)*?Authorization: Raftarium challenge=`
 	var canaries []*atomic.Bool
 	for id := range c.members {

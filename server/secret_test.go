@@ -16,12 +16,12 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // relay is a TCP proxy that records all traffic to and from a server.
@@ -140,7 +140,7 @@ func openPage(t *testing.T, cfg hub.Config) (closePage func()) {
 		t.Fatal(err)
 	}
 	page.SetReadLimit(-1)
-	r := wire.NewRemote(1, func(frame []byte) {
+	r := framing.NewRemote(1, func(frame []byte) {
 		if err := page.Write(t.Context(), websocket.MessageBinary, frame); err != nil {
 			t.Error(err)
 		}

@@ -10,10 +10,10 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // stream reads the events of a server.
@@ -21,8 +21,8 @@ type stream struct {
 	t      testing.TB
 	ctx    context.Context
 	conn   *websocket.Conn
-	dec    wire.StreamDecoder
-	items  []wire.StreamItem
+	dec    framing.StreamDecoder
+	items  []framing.StreamItem
 	header trace.Header
 	clock  raft.Time
 }
@@ -32,26 +32,26 @@ func (c *cluster) stream(id raft.NodeID) *stream {
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	c.t.Cleanup(cancel)
 	s := &stream{t: c.t, ctx: ctx, conn: c.dial(ctx, id, "/v1/stream")}
-	s.conn.SetReadLimit(wire.MaxStream)
+	s.conn.SetReadLimit(framing.MaxStream)
 	_, b, err := s.conn.Read(ctx)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	_, frame, err := wire.Decode(b)
+	_, frame, err := framing.Decode(b)
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	s.header = frame.(wire.Header).Header
+	s.header = frame.(framing.Header).Header
 	return s
 }
 
 // next gives the next item; false at the stream's end.
-func (s *stream) next() (wire.StreamItem, bool) {
+func (s *stream) next() (framing.StreamItem, bool) {
 	s.t.Helper()
 	for len(s.items) == 0 {
 		_, b, err := s.conn.Read(s.ctx)
 		if websocket.CloseStatus(err) == websocket.StatusNormalClosure {
-			return wire.StreamItem{}, false
+			return framing.StreamItem{}, false
 		}
 		if err != nil {
 			s.t.Fatal(err)
@@ -66,7 +66,7 @@ func (s *stream) next() (wire.StreamItem, bool) {
 }
 
 // until reads on to an item of a kind.
-func (s *stream) until(what string, so func(it *wire.StreamItem) bool) wire.StreamItem {
+func (s *stream) until(what string, so func(it *framing.StreamItem) bool) framing.StreamItem {
 	s.t.Helper()
 	for {
 		it, ok := s.next()
@@ -81,9 +81,9 @@ func (s *stream) until(what string, so func(it *wire.StreamItem) bool) wire.Stre
 
 // keyFrame reads on to the key frame with which a stream begins, behind what is told of a start
 // that was not long ago.
-func (s *stream) keyFrame() wire.StreamItem {
+func (s *stream) keyFrame() framing.StreamItem {
 	s.t.Helper()
-	return s.until("the key frame", func(it *wire.StreamItem) bool {
+	return s.until("the key frame", func(it *framing.StreamItem) bool {
 		return it.Event.Body.Kind() == trace.KindKeyFrame
 	})
 }
@@ -152,7 +152,7 @@ func TestAHubThatComesSoonHearsTheStart(t *testing.T) {
 	for range 2 { // each of them
 		s := c.stream(1)
 		last := uint64(0)
-		key := s.until("the key frame", func(it *wire.StreamItem) bool {
+		key := s.until("the key frame", func(it *framing.StreamItem) bool {
 			if it.Event.Body.Kind() == trace.KindKeyFrame {
 				return true
 			}
@@ -199,7 +199,7 @@ func TestStreamTellsEverythingInOrder(t *testing.T) {
 	c.must(leader, "PUT", "/v1/kv/x", "1")
 	seen := map[trace.Kind]bool{}
 	var sent, receipts int
-	s.until("the write's answer", func(it *wire.StreamItem) bool {
+	s.until("the write's answer", func(it *framing.StreamItem) bool {
 		if it.Event.ID.N != last+1 {
 			t.Fatalf("event %d follows %d", it.Event.ID.N, last)
 		}
@@ -240,7 +240,7 @@ func TestStreamEndsWithTheLastEvent(t *testing.T) {
 	var end sync.WaitGroup
 	end.Go(func() { c.shutdown(1) })
 	defer end.Wait()
-	var last wire.StreamItem
+	var last framing.StreamItem
 	for {
 		it, ok := s.next()
 		if !ok {
@@ -259,12 +259,12 @@ func TestDropsAndCutsAreTold(t *testing.T) {
 	leader, other := c.leader(), c.follower()
 	s := c.stream(leader)
 	c.cut(leader, `{"to":[`+other.String()[1:]+`]}`)
-	s.until("the cut is told", func(it *wire.StreamItem) bool {
+	s.until("the cut is told", func(it *framing.StreamItem) bool {
 		l, ok := it.Event.Body.(trace.LinkSet)
 		return ok && l.From == leader && l.To == other && l.Link.Cut
 	})
 	var sent trace.EventID
-	s.until("a message meets it", func(it *wire.StreamItem) bool {
+	s.until("a message meets it", func(it *framing.StreamItem) bool {
 		switch b := it.Event.Body.(type) {
 		case trace.Sent:
 			sent = it.Event.ID
@@ -277,7 +277,7 @@ func TestDropsAndCutsAreTold(t *testing.T) {
 		return false
 	})
 	c.cut(leader, `{}`)
-	s.until("the link is whole again", func(it *wire.StreamItem) bool {
+	s.until("the link is whole again", func(it *framing.StreamItem) bool {
 		l, ok := it.Event.Body.(trace.LinkSet)
 		return ok && !l.Link.Cut
 	})
@@ -300,7 +300,7 @@ func TestSlowHubMissesAndGoesOnFromAKeyFrame(t *testing.T) {
 	}
 	last := first.Event.ID.N
 	var missed uint64
-	s.until("it missed something", func(it *wire.StreamItem) bool {
+	s.until("it missed something", func(it *framing.StreamItem) bool {
 		m, ok := it.Event.Body.(trace.Missed)
 		if !ok {
 			if it.Event.ID.N != last+1 {
@@ -333,7 +333,7 @@ func TestWithheldValuesAreNotTold(t *testing.T) {
 	c.must(1, "PUT", "/v1/kv/a", "top secret")
 	s := c.stream(1)
 	c.must(1, "PUT", "/v1/kv/b", "top secret")
-	s.until("the write is answered", func(it *wire.StreamItem) bool {
+	s.until("the write is answered", func(it *framing.StreamItem) bool {
 		var e trace.Encoder
 		if b := e.Append(nil, &it.Event); strings.Contains(string(b), "top secret") {
 			t.Errorf("%T tells the value", it.Event.Body)

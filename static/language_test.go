@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/runs/scenario"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -201,7 +202,7 @@ func told(t *testing.T) []string {
 		raft.NoteVoteCounted, raft.NoteVoteDenied, raft.NoteCreated, raft.NoteAppended,
 		raft.NoteTruncated, raft.NoteAppendRefused, raft.NoteProgress, raft.NoteCommitAdvanced,
 		raft.NoteSnapshotOffered, raft.NoteSnapshotInstalled, raft.NoteCompacted} {
-		text, _ := world.Sentence(&trace.Event{How: trace.Inferred,
+		text, _ := eventtext.Sentence(&trace.Event{How: trace.Inferred,
 			Body: trace.Decided{Note: raft.Note{Kind: kind, Peer: 2}}}, nil)
 		texts[text] = true
 	}
@@ -239,13 +240,13 @@ func play(t *testing.T, s *scenario.Scenario, texts map[string]bool) {
 			t.Fatal(err)
 		}
 		for i := range evs {
-			text, _ := world.Sentence(&evs[i], state)
+			text, _ := eventtext.Sentence(&evs[i], state)
 			texts[text] = true
 			for _, v := range checker.Observe(&evs[i]) {
 				texts[banner(v.Text+" (and 2 more)", v.Section)] = true
 			}
 			world.Apply(state, bodies, &evs[i])
-			if world.Icon(&evs[i]) == "" {
+			if eventtext.Icon(&evs[i]) == "" {
 				continue
 			}
 			title, why, _ := worldtest.Why(state)

@@ -3,8 +3,8 @@ package viz
 import (
 	"strconv"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -115,7 +115,7 @@ func (g *Game) identify(k uint64) []byte {
 	if !ok {
 		return nil
 	}
-	server := world.Subject(&ev)
+	server := eventtext.Subject(&ev)
 	if v, ok := ev.Body.(trace.Violation); ok && len(v.Nodes) > 0 {
 		server = v.Nodes[0]
 	}

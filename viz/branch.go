@@ -5,9 +5,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/runs/opening"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
@@ -201,8 +201,8 @@ func (x *exhibit) did(k uint64, ev *trace.Event, before *trace.State) {
 
 // redone says in few words what a shared run has done again, by the first that came of it.
 func redone(ev *trace.Event, before *trace.State) string {
-	text, _ := world.Sentence(ev, before)
-	if id := world.Subject(ev); id != 0 {
+	text, _ := eventtext.Sentence(ev, before)
+	if id := eventtext.Subject(ev); id != 0 {
 		return id.String() + " " + text
 	}
 	return strings.Replace(text, "The link", "the link", 1)

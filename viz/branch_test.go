@@ -6,10 +6,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/viz/input"
 	lines "github.com/raftarium/raftarium/wasm/line"
 )
@@ -28,7 +28,7 @@ type aquarium struct {
 type worker struct {
 	t       *testing.T
 	line    *lines.Line
-	session *wire.Session
+	session *framing.Session
 	down    [][]byte
 	gone    bool
 }
@@ -50,7 +50,7 @@ func (a *aquarium) Open(uri string) (trace.Source, error) {
 		return nil, err
 	}
 	w := &worker{t: a.t}
-	w.session = wire.NewSession(func(uri string) (trace.Source, error) {
+	w.session = framing.NewSession(func(uri string) (trace.Source, error) {
 		r, err := branch.Open(strings.Replace(uri, "rec:", "sim:", 1)) // stands in for another kind of source
 		if err != nil {
 			return nil, err

@@ -8,20 +8,20 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/viz/input"
 	"github.com/raftarium/raftarium/viz/scene"
 )
 
 // line is what carries a source to the page.
 type line struct {
-	*wire.Remote
-	session  *wire.Session
+	*framing.Remote
+	session  *framing.Session
 	down     [][]byte
 	mute     bool // it says nothing
 	lost     string
@@ -54,7 +54,7 @@ type page struct {
 	game    *Game
 	now     raft.Time
 	wakes   int
-	remote  *wire.Remote
+	remote  *framing.Remote
 	stream  uint64
 	lines   []*line
 	views   []map[string]any
@@ -71,7 +71,7 @@ func (p *page) Open(uri string) (trace.Source, error) {
 	}
 	l := &line{mute: strings.Contains(uri, "mute"), uri: uri}
 	uri = strings.TrimSuffix(uri, "&mute")
-	l.session = wire.NewSession(func(uri string) (trace.Source, error) {
+	l.session = framing.NewSession(func(uri string) (trace.Source, error) {
 		cfg, err := sim.ParseURI(uri)
 		if err != nil {
 			return nil, err
@@ -86,7 +86,7 @@ func (p *page) Open(uri string) (trace.Source, error) {
 		return check.Watch(c), nil
 	}, func(f []byte) { l.down = append(l.down, f) })
 	p.stream++
-	l.Remote = wire.NewRemote(p.stream, func(f []byte) {
+	l.Remote = framing.NewRemote(p.stream, func(f []byte) {
 		if err := l.session.Handle(append([]byte(nil), f...)); err != nil {
 			p.t.Error(err)
 		}

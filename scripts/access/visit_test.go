@@ -18,9 +18,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // patience limits each wait for a program.
@@ -103,7 +103,7 @@ func (v *visit) dial(t *testing.T, target string, options websocket.DialOptions,
 		return false
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	return use(socket{conn, ctx})
 }
 
@@ -114,7 +114,7 @@ func upgrade(t *testing.T, v *visit, r route) bool {
 // stream is an event stream that has delivered its header.
 type stream struct {
 	socket
-	*wire.Remote
+	*framing.Remote
 	received []byte
 }
 
@@ -137,7 +137,7 @@ func (s *stream) readUntil(done func() bool) error {
 // the header or else in the first frame.
 func (v *visit) watch(t *testing.T, target string, inHeader bool, use func(*stream) bool) bool {
 	return v.dial(t, target, websocket.DialOptions{HTTPHeader: v.header(inHeader)}, func(conn socket) bool {
-		s := &stream{socket: conn, Remote: wire.NewRemote(1, func(frame []byte) {
+		s := &stream{socket: conn, Remote: framing.NewRemote(1, func(frame []byte) {
 			_ = conn.Write(conn.ctx, websocket.MessageBinary, frame) // a denial closes the connection
 		})}
 		if inHeader {
@@ -153,8 +153,8 @@ func (v *visit) watch(t *testing.T, target string, inHeader bool, use func(*stre
 		}
 
 		// A denial must be the only frame.
-		_, first, _ := wire.Decode(s.received)
-		end, isEnd := first.(wire.End)
+		_, first, _ := framing.Decode(s.received)
+		end, isEnd := first.(framing.End)
 		v.outcome = fmt.Sprintf("%q, %v", end.Why, err)
 		if !isEnd || (!denial.Is(end.Why) && v.program.kind != bareHub) {
 			t.Errorf("%s, %s, with %s: got %+v, %v", target, v.path.name, v.credential.name, first, err)

@@ -9,9 +9,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // hub is a node at which a cluster of two can be watched, as the page sees it.
@@ -20,14 +20,14 @@ type hub struct {
 	server *httptest.Server
 	id     raft.NodeID
 	header *trace.Header
-	hellos chan wire.Hello
+	hellos chan framing.Hello
 	begin  chan struct{} // closed, the node answers
 	end    chan struct{} // closed, the node goes
 	beats  int           // empty texts that it sends, by which the page knows that it is there
 }
 
 func newHub(t *testing.T, id raft.NodeID, header *trace.Header) *hub {
-	h := &hub{t: t, id: id, header: header, hellos: make(chan wire.Hello, 16),
+	h := &hub{t: t, id: id, header: header, hellos: make(chan framing.Hello, 16),
 		begin: make(chan struct{}), end: make(chan struct{})}
 	h.server = httptest.NewServer(h)
 	t.Cleanup(h.server.Close)
@@ -57,7 +57,7 @@ func (h *hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			if err != nil {
 				return
 			}
-			if _, b, err := wire.Decode(frame); err == nil {
+			if _, b, err := framing.Decode(frame); err == nil {
 				h.answer(ctx, conn, b)
 			}
 		}
@@ -69,11 +69,11 @@ func (h *hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // answer greets back, and says that both nodes live, and at whose hub that was seen.
-func (h *hub) answer(ctx context.Context, conn *websocket.Conn, b wire.Body) {
+func (h *hub) answer(ctx context.Context, conn *websocket.Conn, b framing.Body) {
 	switch b := b.(type) {
-	case wire.Hello:
+	case framing.Hello:
 		h.hellos <- b
-	case wire.Open:
+	case framing.Open:
 		select {
 		case <-h.begin:
 		case <-ctx.Done():
@@ -88,9 +88,9 @@ func (h *hub) answer(ctx context.Context, conn *websocket.Conn, b wire.Body) {
 		}
 		ev := trace.Event{ID: trace.EventID{Node: trace.FirstHub, Boot: uint32(h.id), N: 1}, At: at,
 			Body: trace.KeyFrame{State: s}}
-		for _, body := range []wire.Body{wire.Header{Header: *h.header},
-			wire.Events{Reached: at, N: 1, Bytes: enc.Append(nil, &ev)}} {
-			_ = conn.Write(ctx, websocket.MessageBinary, wire.Append(nil, 1, body))
+		for _, body := range []framing.Body{framing.Header{Header: *h.header},
+			framing.Events{Reached: at, N: 1, Bytes: enc.Append(nil, &ev)}} {
+			_ = conn.Write(ctx, websocket.MessageBinary, framing.Append(nil, 1, body))
 		}
 		for range h.beats {
 			_ = conn.Write(ctx, websocket.MessageText, nil)

@@ -12,8 +12,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // page receives the events of a cluster as the web UI does, and records them.
@@ -22,7 +22,7 @@ type page struct {
 	done chan struct{}
 
 	mu        sync.Mutex
-	remote    *wire.Remote
+	remote    *framing.Remote
 	recording bytes.Buffer
 	writer    *trace.Writer
 	err       error
@@ -37,8 +37,8 @@ func (s *session) watch() {
 			&websocket.DialOptions{HTTPHeader: http.Header{"Origin": {"http://" + address(0)}}})
 		return err == nil
 	})
-	p.conn.SetReadLimit(wire.MaxDown)
-	p.remote = wire.NewRemote(1, func(frame []byte) {
+	p.conn.SetReadLimit(framing.MaxDown)
+	p.remote = framing.NewRemote(1, func(frame []byte) {
 		_ = p.conn.Write(context.Background(), websocket.MessageBinary, frame) // reading fails too
 	})
 	p.remote.Hello("")

@@ -14,10 +14,10 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/hub"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The event recording is rotated at recordingSize bytes, and only the newest files are retained.
@@ -143,10 +143,10 @@ func (w *observer) record(ctx context.Context, address string) error {
 		return err
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 
 	var failed error
-	remote := wire.NewRemote(1, func(frame []byte) {
+	remote := framing.NewRemote(1, func(frame []byte) {
 		failed = errors.Join(failed, conn.Write(ctx, websocket.MessageBinary, frame))
 	})
 	remote.Hello("")

@@ -10,9 +10,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // serve starts an HTTP server for a node that has already recorded trace.Started, and returns its
@@ -44,7 +44,7 @@ func TestAViewerThatReadsNothingHoldsNobodyUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxStream)
+	conn.SetReadLimit(framing.MaxStream)
 	// receiving the header proves that the client is subscribed
 	if _, _, err := conn.Read(t.Context()); err != nil {
 		t.Fatal(err)
@@ -65,7 +65,7 @@ func TestAViewerThatReadsNothingHoldsNobodyUp(t *testing.T) {
 			n.End()
 		}
 	}()
-	var dec wire.StreamDecoder
+	var dec framing.StreamDecoder
 	missed, last := uint64(0), uint64(0)
 	for last < events+1 {
 		_, frame, err := conn.Read(t.Context())

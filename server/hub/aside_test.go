@@ -11,9 +11,9 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // page is a websocket client that also receives JSON text frames (asides), as the web UI does.
@@ -34,9 +34,9 @@ func (f *fixture) page() *page {
 		f.t.Fatal(err)
 	}
 	f.t.Cleanup(func() { _ = conn.CloseNow() })
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	p := &page{t: f.t, conn: conn}
-	r := wire.NewRemote(1, func(frame []byte) {
+	r := framing.NewRemote(1, func(frame []byte) {
 		if err := conn.Write(ctx, websocket.MessageBinary, frame); err != nil {
 			f.t.Error(err)
 		}

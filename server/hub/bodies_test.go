@@ -4,9 +4,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // entriesIn waits for a key frame, and returns the entries in the key frames from an event on.
@@ -28,7 +28,7 @@ func (f *fixture) nextPeriodic(v *testViewer) []raft.Entry {
 }
 
 // withBodies returns a server's key frame with some entries.
-func (s *fakeStream) withBodies(n uint64, entries ...raft.Entry) wire.StreamItem {
+func (s *fakeStream) withBodies(n uint64, entries ...raft.Entry) framing.StreamItem {
 	it := s.keyFrame(1, n)
 	key := it.Event.Body.(trace.KeyFrame)
 	key.Bodies = entries

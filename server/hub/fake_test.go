@@ -18,12 +18,12 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // patience bounds every wait of these tests.
@@ -56,7 +56,7 @@ type fakeNode struct {
 type fakeStream struct {
 	node *fakeNode
 	conn *websocket.Conn
-	enc  wire.StreamEncoder
+	enc  framing.StreamEncoder
 	over chan struct{}
 	once sync.Once
 }
@@ -93,11 +93,11 @@ func (n *fakeNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
-	head := wire.Append(nil, 0, wire.Header{Header: n.header})
+	head := framing.Append(nil, 0, framing.Header{Header: n.header})
 	if conn.Write(ctx, websocket.MessageBinary, head) != nil {
 		return
 	}
-	if len(n.past) > 0 && r.Header.Get(wire.HeaderPast) != "" &&
+	if len(n.past) > 0 && r.Header.Get(framing.HeaderPast) != "" &&
 		conn.Write(ctx, websocket.MessageText, historyjson.Encode(n.past)) != nil {
 		return
 	}
@@ -138,7 +138,7 @@ func (s *fakeStream) end() { s.once.Do(func() { close(s.over) }) }
 func (n *fakeNode) now() raft.Time { return raft.Time(time.Now().Add(n.clock).UnixMicro()) }
 
 // send sends a frame. Events get the node's clock; those without a boot are of boot 1.
-func (s *fakeStream) send(items ...wire.StreamItem) {
+func (s *fakeStream) send(items ...framing.StreamItem) {
 	s.node.t.Helper()
 	frame := s.enc.Begin(nil)
 	for i := range items {
@@ -155,7 +155,7 @@ func (s *fakeStream) send(items ...wire.StreamItem) {
 		}
 		frame = s.enc.Append(frame, &it)
 	}
-	wire.SetStreamClock(frame, s.node.now())
+	framing.SetStreamClock(frame, s.node.now())
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if err := s.conn.Write(ctx, websocket.MessageBinary, frame); err != nil {
@@ -164,12 +164,12 @@ func (s *fakeStream) send(items ...wire.StreamItem) {
 }
 
 // event makes an event of the node that sends it.
-func event(n uint64, b trace.Body) wire.StreamItem {
-	return wire.StreamItem{Event: trace.Event{ID: trace.EventID{N: n}, Body: b}}
+func event(n uint64, b trace.Body) framing.StreamItem {
+	return framing.StreamItem{Event: trace.Event{ID: trace.EventID{N: n}, Body: b}}
 }
 
 // keyFrame tells that the node runs, as number n of an incarnation.
-func (s *fakeStream) keyFrame(boot uint32, n uint64) wire.StreamItem {
+func (s *fakeStream) keyFrame(boot uint32, n uint64) framing.StreamItem {
 	it := event(n, trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{
 		{ID: s.node.id, Boot: boot, Known: true, Alive: true, Term: 1, LastN: n}}}})
 	it.Event.ID.Boot = boot
@@ -177,13 +177,13 @@ func (s *fakeStream) keyFrame(boot uint32, n uint64) wire.StreamItem {
 }
 
 // sent is a vote of From as its message number n.
-func sent(from, to raft.NodeID, n uint64) wire.StreamItem {
+func sent(from, to raft.NodeID, n uint64) framing.StreamItem {
 	return event(n, trace.Sent{Message: raft.Message{ID: n, From: from, FromBoot: 1, To: to, Term: 1,
 		Body: &raft.RequestVote{ForTerm: 2}}})
 }
 
 // delivered is the receipt of such a message, with the message.
-func delivered(from, to raft.NodeID, msg, n uint64) wire.StreamItem {
+func delivered(from, to raft.NodeID, msg, n uint64) framing.StreamItem {
 	it := event(n, trace.Delivered{Msg: trace.EventID{Node: from, Boot: 1, N: msg}})
 	it.Received = &raft.Message{ID: msg, From: from, FromBoot: 1, To: to, Term: 1,
 		Body: &raft.RequestVote{ForTerm: 2}}
@@ -266,7 +266,7 @@ func (f *fixture) until(what string, ok func() bool) {
 type testViewer struct {
 	t      *testing.T
 	conn   *websocket.Conn
-	remote *wire.Remote
+	remote *framing.Remote
 	events []trace.Event
 	state  trace.State
 	frames int
@@ -282,9 +282,9 @@ func (f *fixture) dial() *testViewer {
 		f.t.Fatal(err)
 	}
 	f.t.Cleanup(func() { _ = conn.CloseNow() })
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	v := &testViewer{t: f.t, conn: conn}
-	v.remote = wire.NewRemote(1, v.write)
+	v.remote = framing.NewRemote(1, v.write)
 	return v
 }
 

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // FuzzTake takes in whatever two nodes tell, as it can be decoded: the hub goes on, and what it
@@ -16,14 +16,14 @@ import (
 func FuzzTake(f *testing.F) {
 	for _, ev := range tracetest.Events() {
 		ev.ID = trace.EventID{Node: 1, Boot: 1, N: 1}
-		var enc wire.StreamEncoder
-		f.Add(enc.Append(enc.Begin(nil), &wire.StreamItem{Event: ev}), []byte{})
+		var enc framing.StreamEncoder
+		f.Add(enc.Append(enc.Begin(nil), &framing.StreamItem{Event: ev}), []byte{})
 	}
-	var enc wire.StreamEncoder
+	var enc framing.StreamEncoder
 	frame := enc.Begin(nil)
 	for i, ev := range tracetest.Events() {
 		ev.ID = trace.EventID{Node: 1, Boot: 1, N: uint64(i + 1)}
-		frame = enc.Append(frame, &wire.StreamItem{Event: ev})
+		frame = enc.Append(frame, &framing.StreamItem{Event: ev})
 	}
 	f.Add(frame, frame)
 	f.Fuzz(func(t *testing.T, a, b []byte) {
@@ -34,7 +34,7 @@ func FuzzTake(f *testing.F) {
 			usual())
 		defer h.Close()
 		for k, frame := range [][]byte{a, b} {
-			var dec wire.StreamDecoder
+			var dec framing.StreamDecoder
 			clock, items, _ := dec.Decode(frame, nil)
 			h.do(func() {
 				in := &ingest{hub: h, member: trace.Member{ID: raft.NodeID(k + 1)}, up: true}

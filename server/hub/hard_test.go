@@ -9,8 +9,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // TestFiftyViewersSeeTheSame come over streams of different numbers, some of them again and again;
@@ -21,7 +21,7 @@ func TestFiftyViewersSeeTheSame(t *testing.T) {
 	all := make([]*testViewer, viewers)
 	for i := range all {
 		all[i] = f.dial()
-		all[i].remote = wire.NewRemote(uint64(1+i%7), all[i].write)
+		all[i].remote = framing.NewRemote(uint64(1+i%7), all[i].write)
 		all[i].remote.Hello("")
 		all[i].remote.Open("")
 		all[i].until("the cluster", func() bool { return all[i].node(1).Known })
@@ -64,11 +64,11 @@ func TestGarbageDoesNoHarm(t *testing.T) {
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 1))
 	f, one, _ := two(t, Config{May: mayAct})
-	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 1 << 20,
+	hello := framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 1 << 20,
 		Seen: []trace.EventID{{Node: 1, Boot: 1, N: 1}}})
-	good := [][]byte{hello, wire.Append(nil, 1, wire.Open{}), wire.Append(nil, 1, wire.Credit{Bytes: 1 << 62}),
-		wire.Append(nil, 1, wire.Advance{Until: 1 << 62, Max: 1 << 62}), wire.Append(nil, 1, wire.Do{}),
-		wire.Append(nil, 1, wire.Fork{New: 1}), wire.Append(nil, 1, wire.Link{})}
+	good := [][]byte{hello, framing.Append(nil, 1, framing.Open{}), framing.Append(nil, 1, framing.Credit{Bytes: 1 << 62}),
+		framing.Append(nil, 1, framing.Advance{Until: 1 << 62, Max: 1 << 62}), framing.Append(nil, 1, framing.Do{}),
+		framing.Append(nil, 1, framing.Fork{New: 1}), framing.Append(nil, 1, framing.Link{})}
 	for range 60 {
 		v := f.dial()
 		for i := range 12 {
@@ -123,8 +123,8 @@ func TestAViewerWhoseQueueWasFullGoesOnByItself(t *testing.T) {
 func TestWithoutCreditNothingIsSent(t *testing.T) {
 	f, one, _ := two(t, Config{})
 	v, other := f.dial(), f.watch()
-	v.write(wire.Append(nil, 0, wire.Hello{Major: trace.Major}))
-	v.write(wire.Append(nil, 1, wire.Open{}))
+	v.write(framing.Append(nil, 0, framing.Hello{Major: trace.Major}))
+	v.write(framing.Append(nil, 1, framing.Open{}))
 	v.until("the header", v.remote.Ready)
 	one.send(event(2, trace.Saved{Write: 1}))
 	other.await("what the other is told", numbered(1, 2))
@@ -136,8 +136,8 @@ func TestWithoutCreditNothingIsSent(t *testing.T) {
 		t.Errorf("it is told %d events", len(v.events))
 	}
 	for range 3 {
-		v.write(wire.Append(nil, 1, wire.Credit{Bytes: 1}))
+		v.write(framing.Append(nil, 1, framing.Credit{Bytes: 1}))
 	}
-	v.write(wire.Append(nil, 1, wire.Credit{Bytes: 8 << 20}))
+	v.write(framing.Append(nil, 1, framing.Credit{Bytes: 8 << 20}))
 	v.until("how the cluster stands", func() bool { return v.node(1).Known })
 }

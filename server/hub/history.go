@@ -3,9 +3,9 @@ package hub
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // What a hub keeps for viewers that come back, in bytes of events; it is kept in chunks.
@@ -22,11 +22,11 @@ type chunk struct {
 	first   uint64 // run events before it
 	events  uint64
 	reached raft.Time
-	holds   wire.Place // the last of each whose events are in it
-	outside raft.Time  // when the last event in it was that is no node's; -1 for none
-	key     bool       // it begins with a key frame
-	place   wire.Place // how far the hub had come at that key frame
-	owed    bool       // which tells what no event did
+	holds   framing.Place // the last of each whose events are in it
+	outside raft.Time     // when the last event in it was that is no node's; -1 for none
+	key     bool          // it begins with a key frame
+	place   framing.Place // how far the hub had come at that key frame
+	owed    bool          // which tells what no event did
 }
 
 // backlog is the newest of what viewers were told, in order.
@@ -36,13 +36,13 @@ type backlog struct {
 	size   int
 	// base is the last of each node's events that are not in the chunks, or never were, and
 	// outside the time of the last event of no node that is not.
-	base    wire.Place
+	base    framing.Place
 	outside raft.Time
 }
 
 // add keeps an event, and lets the oldest go when there are too many. place is how far the hub has
 // come before it.
-func (h *backlog) add(ev *trace.Event, first uint64, place *wire.Place) {
+func (h *backlog) add(ev *trace.Event, first uint64, place *framing.Place) {
 	key := ev.Body.Kind() == trace.KindKeyFrame
 	if !h.open || key || len(h.chunks[len(h.chunks)-1].bytes) >= chunkSize {
 		h.shed()
@@ -93,7 +93,7 @@ func (h *backlog) close() {
 }
 
 // reaches reports whether all that lies behind a place is kept.
-func (h *backlog) reaches(p *wire.Place, since raft.Time) bool {
+func (h *backlog) reaches(p *framing.Place, since raft.Time) bool {
 	for _, id := range h.base.Seen {
 		if isNode(id.Node) && !p.HasAll(id) {
 			return false
@@ -104,21 +104,21 @@ func (h *backlog) reaches(p *wire.Place, since raft.Time) bool {
 
 // keyAbove gives the first chunk with a key frame that takes account of all that a place does; -1
 // for none.
-func (h *backlog) keyAbove(p *wire.Place) int {
+func (h *backlog) keyAbove(p *framing.Place) int {
 	return slices.IndexFunc(h.chunks, func(c *chunk) bool {
 		return c.key && covers(&c.place, p)
 	})
 }
 
 // covers reports whether one place is as far as another, as far as nodes are concerned.
-func covers(a, b *wire.Place) bool {
+func covers(a, b *framing.Place) bool {
 	return !slices.ContainsFunc(b.Seen, func(id trace.EventID) bool {
 		return isNode(id.Node) && !a.HasAll(id)
 	})
 }
 
 // between counts the events of nodes from one place to another that is further.
-func between(from, to *wire.Place) (n uint64) {
+func between(from, to *framing.Place) (n uint64) {
 	for _, id := range to.Seen {
 		if !isNode(id.Node) || from.HasAll(id) {
 			continue

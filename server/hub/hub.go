@@ -16,12 +16,12 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The rhythm of a hub.
@@ -81,7 +81,7 @@ type Config struct {
 	Streams bool
 	// Translate changes what such a stream tells before anybody sees it; nil for nothing. Several
 	// goroutines may call it at once.
-	Translate func(*wire.StreamItem)
+	Translate func(*framing.StreamItem)
 	// TranslateText does that with what they tell of the past, in JSON.
 	TranslateText func([]byte) []byte
 	// Tapped says that the messages of those without streams are told with Found, too.
@@ -153,8 +153,8 @@ type Hub struct {
 	busyUntil raft.Time // a second after a node last sampled its events
 	lastSent  time.Time
 	history   backlog
-	place     wire.Place      // how far what viewers were told goes
-	keyPlace  wire.Place      // how far it went at the last key frame
+	place     framing.Place   // how far what viewers were told goes
+	keyPlace  framing.Place   // how far it went at the last key frame
 	owed      bool            // the key frame that is made tells what no event did
 	settling  []chan struct{} // closed when no node tells anything any more
 

@@ -11,6 +11,7 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
@@ -92,7 +93,7 @@ func (in *ingest) listen(ctx context.Context) error {
 	watchers.Go(func() { in.watch(ctx, conn) })
 	watchers.Go(func() { in.detectStalls(ctx, conn, stallTimeout) })
 	defer func() { cancel(); watchers.Wait() }()
-	var dec wire.StreamDecoder
+	var dec framing.StreamDecoder
 	for {
 		kind, frame, err := wsconn.ReadCounting(ctx, conn, &in.progress)
 		if err != nil {
@@ -113,7 +114,7 @@ func (in *ingest) listen(ctx context.Context) error {
 }
 
 // handOver gives the loop what a frame holds.
-func (in *ingest) handOver(ctx context.Context, dec *wire.StreamDecoder, frame []byte) error {
+func (in *ingest) handOver(ctx context.Context, dec *framing.StreamDecoder, frame []byte) error {
 	in.signs.Add(1)
 	defer in.signs.Add(1)
 	clock, items, err := dec.Decode(frame, nil)
@@ -145,7 +146,7 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 	url := tlsconfig.Config(in.hub.cfg.TLS).URL(in.member.Address,
 		wire.GroupPath(in.hub.cfg.Group, "/v1/stream"))
 	conn, res, err := websocket.Dial(ctx, url, &websocket.DialOptions{HTTPClient: client,
-		HTTPHeader:     http.Header{wire.HeaderPast: {"1"}},
+		HTTPHeader:     http.Header{framing.HeaderPast: {"1"}},
 		OnPongReceived: func(context.Context, []byte) { in.progress.Add(1) }})
 	if err != nil && res != nil && res.StatusCode != http.StatusSwitchingProtocols {
 		err = fmt.Errorf("%v at %s refuses its event stream: %s", in.member.ID, in.member.Address,
@@ -156,7 +157,7 @@ func (in *ingest) dial(ctx context.Context) (*websocket.Conn, error) {
 		return nil, fmt.Errorf("connecting to the event stream of %v at %s: %w", in.member.ID,
 			in.member.Address, err)
 	}
-	conn.SetReadLimit(wire.MaxStream)
+	conn.SetReadLimit(framing.MaxStream)
 	in.paceChanged()
 	if err := in.readHeader(ctx, conn); err != nil {
 		_ = conn.Close(websocket.StatusPolicyViolation, "the event stream was refused")
@@ -180,8 +181,8 @@ func (in *ingest) readHeader(ctx context.Context, conn *websocket.Conn) error {
 	if err != nil {
 		return err
 	}
-	_, b, err := wire.Decode(frame)
-	head, ok := b.(wire.Header)
+	_, b, err := framing.Decode(frame)
+	head, ok := b.(framing.Header)
 	switch {
 	case err != nil:
 		err = fmt.Errorf("the event stream of %v begins with an invalid frame: %w", in.member.ID,
@@ -217,12 +218,12 @@ func (in *ingest) watch(ctx context.Context, conn *websocket.Conn) {
 		select {
 		case <-t.C:
 		case <-in.pace:
-			text := wire.StreamCalm
+			text := framing.StreamCalm
 			switch {
 			case in.hub.whole.Load():
-				text = wire.StreamAll
+				text = framing.StreamAll
 			case in.hub.watched.Load():
-				text = wire.StreamLive
+				text = framing.StreamLive
 			}
 			_ = conn.Write(ctx, websocket.MessageText, []byte(text)) // an error closes it
 			continue
@@ -264,7 +265,7 @@ func (in *ingest) paused() bool {
 }
 
 // push passes a frame's events to the merger.
-func (in *ingest) push(items []wire.StreamItem) {
+func (in *ingest) push(items []framing.StreamItem) {
 	h, now := in.hub, in.hub.now()
 	for i := range items {
 		it := &items[i]

@@ -3,9 +3,9 @@ package hub
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // A node that has recorded few events replays all of them to each hub that connects. Times in the
@@ -34,7 +34,7 @@ type heldFrame struct {
 	from   *ingest
 	came   raft.Time // since the hub's start
 	oldest raft.Time // the time of its first new event, or 0; negative if before the epoch
-	items  []wire.StreamItem
+	items  []framing.StreamItem
 }
 
 // connecting reports whether a new hub is still waiting for its first events. Time must not advance
@@ -63,12 +63,12 @@ func (h *Hub) timeFor(body trace.Body) raft.Time {
 
 // take merges a node's frame, or holds it until the other nodes have sent their replays. The node
 // sent the frame at the time sent by its own clock, and it arrived at the hub's time came.
-func (in *ingest) take(sent, came raft.Time, items []wire.StreamItem) {
+func (in *ingest) take(sent, came raft.Time, items []framing.StreamItem) {
 	h, first := in.hub, !in.clock.begun
 	in.tune(sent, came)
 	in.contacted = true
 
-	unseen := slices.IndexFunc(items, func(it wire.StreamItem) bool {
+	unseen := slices.IndexFunc(items, func(it framing.StreamItem) bool {
 		return it.Event.ID.Boot != in.boot || it.Event.ID.N > in.heard
 	})
 
@@ -128,8 +128,8 @@ func (h *Hub) isTooLate(oldest raft.Time) bool {
 }
 
 // fromKeyFrame returns the first key frame and the items after it, or all items if there is none.
-func fromKeyFrame(items []wire.StreamItem) []wire.StreamItem {
-	return items[max(0, slices.IndexFunc(items, func(it wire.StreamItem) bool {
+func fromKeyFrame(items []framing.StreamItem) []framing.StreamItem {
+	return items[max(0, slices.IndexFunc(items, func(it framing.StreamItem) bool {
 		return it.Event.Body.Kind() == trace.KindKeyFrame
 	})):]
 }

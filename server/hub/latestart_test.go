@@ -7,9 +7,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // A hub that starts just after a server has joined may receive that server's events first. The
@@ -102,7 +102,7 @@ func TestALateReplayIsReplacedByItsKeyFrame(t *testing.T) {
 }
 
 // sendAged sends events, and backdates those before the first key frame by age.
-func (s *fakeStream) sendAged(age time.Duration, items ...wire.StreamItem) {
+func (s *fakeStream) sendAged(age time.Duration, items ...framing.StreamItem) {
 	s.node.t.Helper()
 	frame := s.enc.Begin(nil)
 	for i := range items {
@@ -113,7 +113,7 @@ func (s *fakeStream) sendAged(age time.Duration, items ...wire.StreamItem) {
 		items[i].Event.ID.Node, items[i].Event.ID.Boot = s.node.id, 1
 		frame = s.enc.Append(frame, &items[i])
 	}
-	wire.SetStreamClock(frame, s.node.now())
+	framing.SetStreamClock(frame, s.node.now())
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	if err := s.conn.Write(ctx, websocket.MessageBinary, frame); err != nil {

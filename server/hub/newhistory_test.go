@@ -5,17 +5,17 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestEveryViewerLearnsOfANewHistory(t *testing.T) {
 	f := start(t, Config{Engine: "etcd", Members: []trace.Member{{ID: 1}, {ID: 3}}})
 	slow, quick := f.dial(), f.watch()
-	slow.write(wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 50_000}))
-	slow.write(wire.Append(nil, 1, wire.Open{}))
+	slow.write(framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 50_000}))
+	slow.write(framing.Append(nil, 1, framing.Open{}))
 	slow.await("the state", ofKind(trace.KindKeyFrame))
 	f.hub.Found(slices.Concat(found(1, 1, leads(2)), found(3, 1, leads(2)))...)
 	slow.await("a real violation", ofKind(trace.KindViolation))
@@ -23,7 +23,7 @@ func TestEveryViewerLearnsOfANewHistory(t *testing.T) {
 	f.hub.BeginHistory("the cluster ID has changed")
 	f.hub.Join(trace.Member{ID: 2})
 	quick.await("the new history", ofKind(trace.KindNewHistory))
-	slow.write(wire.Append(nil, 1, wire.Credit{Bytes: 1 << 20}))
+	slow.write(framing.Append(nil, 1, framing.Credit{Bytes: 1 << 20}))
 	slow.await("the gap", ofKind(trace.KindMissed))
 	f.hub.Found(found(2, 1, leads(2))...)
 	for _, v := range []*testViewer{slow, quick} {

@@ -5,9 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // two starts a hub over two nodes that have told how they stand.
@@ -241,7 +241,7 @@ func TestAVoteOfARestartedNodeIsNoViolation(t *testing.T) {
 	a, b := newFakeNode(t, 1), newFakeNode(t, 2)
 	f := start(t, Config{}, a, b)
 	one, other := a.next(), b.next()
-	members := func(s *fakeStream, boot uint32, n uint64) wire.StreamItem {
+	members := func(s *fakeStream, boot uint32, n uint64) framing.StreamItem {
 		k := s.keyFrame(boot, n)
 		st := &k.Event.Body.(trace.KeyFrame).State.Nodes[0]
 		st.Members, st.SavedTerm = []raft.NodeID{1, 2}, 1

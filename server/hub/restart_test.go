@@ -4,20 +4,20 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // of makes an item that of another incarnation.
-func of(boot uint32, it wire.StreamItem) wire.StreamItem {
+func of(boot uint32, it framing.StreamItem) framing.StreamItem {
 	it.Event.ID.Boot = boot
 	return it
 }
 
 // members is a key frame of a node of two that has saved a vote.
-func members(s *fakeStream, boot uint32, n uint64) wire.StreamItem {
+func members(s *fakeStream, boot uint32, n uint64) framing.StreamItem {
 	k := s.keyFrame(boot, n)
 	st := &k.Event.Body.(trace.KeyFrame).State.Nodes[0]
 	st.Members, st.Term, st.SavedTerm, st.SavedVote = []raft.NodeID{1, 2}, 4, 3, 1
@@ -41,7 +41,7 @@ func (v *testViewer) judged() (c *check.Checker, blind int) {
 }
 
 // restarted has S1 end and begin anew with what a test says that it has saved.
-func restarted(t *testing.T, again trace.Started, streamed ...wire.StreamItem) *testViewer {
+func restarted(t *testing.T, again trace.Started, streamed ...framing.StreamItem) *testViewer {
 	a, b := newFakeNode(t, 1), newFakeNode(t, 2)
 	f := start(t, Config{}, a, b)
 	one, other := a.next(), b.next()
@@ -102,8 +102,8 @@ func TestAVoteThatIsNotKeptIsSeenLive(t *testing.T) {
 // TestWhatANodeDidBeforeItsEndAndDidNotTellIsNoViolation: it was killed behind a truncation that it
 // had saved and not told. What was committed is judged all the same.
 func TestWhatANodeDidBeforeItsEndAndDidNotTellIsNoViolation(t *testing.T) {
-	saved := func(commit raft.Index) []wire.StreamItem {
-		items := []wire.StreamItem{
+	saved := func(commit raft.Index) []framing.StreamItem {
+		items := []framing.StreamItem{
 			event(3, trace.Decided{Note: raft.Note{Kind: raft.NoteAppended, From: 1, To: 3, LogTerm: 3,
 				Entries: []raft.Entry{{Index: 1, Term: 3}, {Index: 2, Term: 3}, {Index: 3, Term: 3}}}}),
 			event(4, trace.Saved{Write: 2, Term: 4, Vote: 2, Last: raft.Mark{Index: 3, Term: 3}}),

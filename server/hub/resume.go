@@ -3,9 +3,9 @@ package hub
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The bounds of going on where a viewer was: how far its clock may be ahead of ours, and how long a
@@ -24,7 +24,7 @@ const (
 // sieve lets through what a viewer that has come back does not have, at times that it has not
 // passed.
 type sieve struct {
-	has   wire.Place
+	has   framing.Place
 	since raft.Time // by the hub's clock
 	own   bool      // the viewer was at this hub: it has what the hub itself told, up to its place
 	live  bool      // it sifts what happens now
@@ -38,7 +38,7 @@ type sieve struct {
 
 // passes reports whether an event is for the viewer. place is how far the hub had come at a key
 // frame, and owed whether that tells what no event did.
-func (s *sieve) passes(ev *trace.Event, place *wire.Place, owed bool) bool {
+func (s *sieve) passes(ev *trace.Event, place *framing.Place, owed bool) bool {
 	switch kind := ev.Body.Kind(); {
 	case kind == trace.KindKeyFrame:
 		return s.passesKey(ev, place, owed)
@@ -56,7 +56,7 @@ func (s *sieve) passes(ev *trace.Event, place *wire.Place, owed bool) bool {
 
 // passesKey reports whether a viewer needs a key frame. One that does not know what the viewer
 // knows already would take that back.
-func (s *sieve) passesKey(ev *trace.Event, place *wire.Place, owed bool) bool {
+func (s *sieve) passesKey(ev *trace.Event, place *framing.Place, owed bool) bool {
 	needed := s.live || s.gap || owed && !(s.own && s.has.HasAll(ev.ID))
 	has := s.has
 	if s.live { // a new hub may never hear from the server that the viewer has lost
@@ -100,7 +100,7 @@ func (p *parcel) put(ev *trace.Event) {
 
 // frame gives what has gathered, and begins anew.
 func (p *parcel) frame(stream uint64) []byte {
-	f := wire.Append(nil, stream, wire.Events{First: p.first, Reached: p.reached, N: p.events,
+	f := framing.Append(nil, stream, framing.Events{First: p.first, Reached: p.reached, N: p.events,
 		Bytes: p.bytes})
 	p.bytes, p.events = p.bytes[:0], 0
 	p.enc.Reset()
@@ -108,7 +108,7 @@ func (p *parcel) frame(stream uint64) []byte {
 }
 
 // sift puts what a viewer needs of some encoded events into a parcel.
-func (s *sieve) sift(events []byte, place *wire.Place, owed bool, to *parcel) {
+func (s *sieve) sift(events []byte, place *framing.Place, owed bool, to *parcel) {
 	var dec trace.Decoder
 	for len(events) > 0 {
 		var ev trace.Event
@@ -184,7 +184,7 @@ func (e *errand) frames(stream uint64, send func([]byte) error) (sent int64, err
 
 // resume lets a viewer go on where it was: it gets what it lacks, and a gap with a key frame for
 // what the hub does not hold any more.
-func (h *Hub) resume(v *viewer, at wire.Place) {
+func (h *Hub) resume(v *viewer, at framing.Place) {
 	since := at.Since + at.Epoch - raft.Time(h.header.Epoch)
 	s := sieve{has: at, since: max(since, 0), own: int64(at.Epoch) == h.header.Epoch,
 		until: h.now() + aheadTime}
@@ -235,7 +235,7 @@ func (h *Hub) sifted(v *viewer, events []byte) []byte {
 // event. A viewer may have resumed before that arrived, and have older events of the server from
 // another hub. Such a viewer lacks the events in between. The other viewers have missed nothing.
 func (h *Hub) reportGapToResumed(upTo trace.EventID) {
-	var first wire.Place
+	var first framing.Place
 	first.Reach(upTo)
 
 	for _, v := range h.viewers {

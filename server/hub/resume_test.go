@@ -8,9 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // own gives the events of nodes that a viewer was told, from a place on, as text; times must not go
@@ -191,7 +191,7 @@ func TestAViewerGoesOnAtAnotherHub(t *testing.T) {
 	one, other := a.next(), b.next()
 	g := startAt(t, time.Now().Add(-time.Hour), patient(), Config{}, a, b)
 	two, second := a.next(), b.next()
-	tell := func(n raft.NodeID, items ...wire.StreamItem) {
+	tell := func(n raft.NodeID, items ...framing.StreamItem) {
 		for _, s := range []*fakeStream{one, two, other, second} {
 			if s.node.id == n {
 				s.send(items...)
@@ -298,7 +298,7 @@ func TestNonsenseToGoOnFromDoesNoHarm(t *testing.T) {
 	for i := range 1000 {
 		many = append(many, trace.EventID{Node: raft.NodeID(i + 1), Boot: 9, N: far})
 	}
-	for name, hello := range map[string]wire.Hello{
+	for name, hello := range map[string]framing.Hello{
 		"a far future":      {Since: far, Epoch: epoch, Seen: []trace.EventID{{Node: 1, Boot: 1, N: 1}}},
 		"a far past":        {Since: -far, Epoch: -far, Seen: []trace.EventID{{Node: 1, Boot: 1, N: 1}}},
 		"events to come":    {Epoch: epoch, Seen: []trace.EventID{{Node: 1, Boot: 1<<32 - 1, N: 1<<64 - 1}}},
@@ -313,8 +313,8 @@ func TestNonsenseToGoOnFromDoesNoHarm(t *testing.T) {
 			if name != "no credit at all" {
 				hello.Credit = 8 << 20
 			}
-			v.write(wire.Append(nil, 0, hello))
-			v.write(wire.Append(nil, 1, wire.Open{}))
+			v.write(framing.Append(nil, 0, hello))
+			v.write(framing.Append(nil, 1, framing.Open{}))
 			v.until("the header", v.remote.Ready)
 			f.hub.Tell(trace.Resumed{Node: 2})
 			if hello.Credit > 0 {
@@ -376,7 +376,7 @@ func TestAChunkIsPassedOverOnlyIfAllOfItIsKnown(t *testing.T) {
 		{one(hub, 110, trace.Exact), []trace.EventID{hub}, true, true},
 	} {
 		var h backlog
-		h.add(&c.ev, 0, &wire.Place{})
+		h.add(&c.ev, 0, &framing.Place{})
 		s := sieve{since: 100, own: c.own}
 		for _, id := range c.seen {
 			s.has.Reach(id)
@@ -395,12 +395,12 @@ func TestToGoOnTakesCreditToo(t *testing.T) {
 	}
 	f.given(1, 199)
 	v := f.dial()
-	v.write(wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 500,
+	v.write(framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 500,
 		Epoch: raft.Time(f.hub.header.Epoch),
 		Seen:  []trace.EventID{{Node: 1, Boot: 1, N: 1}, {Node: 2, Boot: 1, N: 1}}}))
-	v.write(wire.Append(nil, 1, wire.Open{}))
+	v.write(framing.Append(nil, 1, framing.Open{}))
 	v.until("the header", v.remote.Ready)
-	v.write(wire.Append(nil, 1, wire.Credit{Bytes: 1 << 20}))
+	v.write(framing.Append(nil, 1, framing.Credit{Bytes: 1 << 20}))
 	i := v.await("a gap", ofKind(trace.KindMissed))
 	if m := v.events[i].Body.(trace.Missed); i != 0 || m.Count < 198 {
 		t.Errorf("at %d it is told %+v", i, m)

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/rng"
@@ -18,7 +19,6 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/stream"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 var samplingSeeds = flag.Uint64("sampling-seeds", 6, "how many simulated runs are sampled")
@@ -125,7 +125,7 @@ type replay struct {
 type replayedStream struct {
 	*busyServer
 	sub    *stream.Subscriber
-	dec    wire.StreamDecoder
+	dec    framing.StreamDecoder
 	ingest *ingest
 	next   raft.Time // when the stream's next frame reaches the hub
 }
@@ -166,7 +166,7 @@ func (r *replay) take(ev *trace.Event) {
 func (r *replay) record(s *replayedStream, ev *trace.Event) {
 	if ev.Body.Kind() == trace.KindStarted {
 		r.deliver(s, ev.At)
-		s.busyServer, s.sub, s.dec = newBusyServer(ev.ID.Node), nil, wire.StreamDecoder{}
+		s.busyServer, s.sub, s.dec = newBusyServer(ev.ID.Node), nil, framing.StreamDecoder{}
 	}
 	switch b := ev.Body.(type) {
 	case trace.Sent:

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // join greets a viewer: the header, and where the cluster stands.
@@ -23,7 +23,7 @@ func (h *Hub) join(v *viewer) {
 		head.Caps |= cmp.Or(h.cfg.Caps, trace.CanKill|trace.CanPause|trace.CanCut|
 			trace.CanPropose|trace.CanCampaign)
 	}
-	v.offer(item{frame: wire.Append(nil, v.stream, wire.Header{Header: head})})
+	v.offer(item{frame: framing.Append(nil, v.stream, framing.Header{Header: head})})
 	h.flush()
 	h.viewers = append(h.viewers, v)
 	h.sendAllAsides(v)
@@ -81,7 +81,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 		n++
 	}
 	b = enc.Append(b, &key)
-	frame := wire.Append(nil, v.stream, wire.Events{First: h.state.Events, Reached: h.given, N: n,
+	frame := framing.Append(nil, v.stream, framing.Events{First: h.state.Events, Reached: h.given, N: n,
 		Bytes: b})
 	if v.credit < int64(len(frame)) || !v.offer(item{frame: frame}) {
 		v.behind, v.need = true, max(resumeAt, int64(len(frame)))
@@ -104,7 +104,7 @@ func (h *Hub) answer(v *viewer, ticket uint64, why string) {
 	h.flush() // so that what the command did stands before it
 	ev := trace.Event{ID: h.nextID(trace.FirstHub), At: h.given, Body: body}
 	var enc trace.Encoder
-	frame := wire.Append(nil, v.stream, wire.Events{First: h.state.Events, Reached: h.given, N: 1,
+	frame := framing.Append(nil, v.stream, framing.Events{First: h.state.Events, Reached: h.given, N: 1,
 		Bytes: enc.Append(nil, &ev)})
 	v.credit -= int64(len(frame))
 	if !v.offer(item{frame: frame}) {
@@ -167,7 +167,7 @@ func (h *Hub) flush() {
 
 		frame, ok := shared[kind]
 		if !ok {
-			frame = wire.Append(nil, v.stream, wire.Events{First: h.first, Reached: h.given,
+			frame = framing.Append(nil, v.stream, framing.Events{First: h.first, Reached: h.given,
 				N: h.events, Bytes: events})
 			shared[kind] = frame
 		}

@@ -3,10 +3,10 @@ package hub
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Tell adds an event of the supervisor to the order: now, or, for a crash, after all events that
@@ -209,7 +209,7 @@ func withoutOldResults(requests []trace.Request) []trace.Request {
 }
 
 // eventSize bounds an event, so that a frame that was not full before it still fits.
-const eventSize = wire.MaxDown - 2*batchSize
+const eventSize = framing.MaxDown - 2*batchSize
 
 // put appends an event to the frame that leaves next. One that is too long goes as a number.
 func (h *Hub) put(ev *trace.Event) {

@@ -8,10 +8,10 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // The bounds of a viewer.
@@ -42,8 +42,8 @@ type viewer struct {
 
 	visitor Visitor // for Config.Guard and Config.May
 
-	from    wire.Place // it has been there
-	resumes bool       // it goes on from there
+	from    framing.Place // it has been there
+	resumes bool          // it goes on from there
 
 	// These belong to the hub's loop.
 	credit int64
@@ -88,7 +88,7 @@ func (h *Hub) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	v := &viewer{hub: h, conn: conn, wake: make(chan struct{}, 1),
 		asides: r.URL.Query().Has("aside"), whole: r.URL.Query().Has("all"),
 		lean: r.URL.Query().Has(viewerconn.LeanParameter)}
-	v.stream, err = viewerconn.Greet(h.ctx, conn, h.most.hello, func(hello wire.Hello) error {
+	v.stream, err = viewerconn.Greet(h.ctx, conn, h.most.hello, func(hello framing.Hello) error {
 		v.credit = int64(min(hello.Credit, mostCredit))
 		v.from, v.resumes = hello.Resumes()
 		v.visitor = Visitor{Request: r, Token: hello.Token}
@@ -137,7 +137,7 @@ func (v *viewer) read(ctx context.Context) error {
 	return viewerconn.Serve(ctx, v.conn, v.stream, viewerconn.Handlers{
 		Grant: func(bytes uint64) { v.hub.do(func() { v.hub.grant(v, bytes) }) },
 		Act:   func(cmd trace.Command) { v.act(ctx, cmd) },
-		Reply: func(b wire.Body) { v.offer(item{frame: wire.Append(nil, v.stream, b)}) },
+		Reply: func(b framing.Body) { v.offer(item{frame: framing.Append(nil, v.stream, b)}) },
 	})
 }
 
@@ -239,7 +239,7 @@ func (v *viewer) end(why string) {
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	if v.over == "" {
-		v.queue = append(v.queue, item{frame: wire.Append(nil, v.stream, wire.End{Why: why})})
+		v.queue = append(v.queue, item{frame: framing.Append(nil, v.stream, framing.End{Why: why})})
 		v.over = why
 	}
 	v.poke()

@@ -10,8 +10,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // mayAct lets those act who bring the word.
@@ -96,8 +96,8 @@ func TestAnswersGoToTheAskerAlone(t *testing.T) {
 func TestASlowViewerMissesAndOthersDoNot(t *testing.T) {
 	f, one, _ := two(t, Config{May: mayAct})
 	slow, quick := f.dial(), f.watch()
-	slow.write(wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 2000}))
-	slow.write(wire.Append(nil, 1, wire.Open{}))
+	slow.write(framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 2000}))
+	slow.write(framing.Append(nil, 1, framing.Open{}))
 	slow.until("how the cluster stands", func() bool { return slow.node(1).Known })
 	const events = 500
 	for n := uint64(2); n < 2+events; n++ {
@@ -112,7 +112,7 @@ func TestASlowViewerMissesAndOthersDoNot(t *testing.T) {
 	if slow.place(numbered(1, 1+events)) >= 0 {
 		t.Fatal("the slow viewer got more than it gave credit for")
 	}
-	slow.write(wire.Append(nil, 1, wire.Credit{Bytes: 1000}))
+	slow.write(framing.Append(nil, 1, framing.Credit{Bytes: 1000}))
 	f.hub.do(func() {
 		f.hub.tell(trace.Supervisor, trace.Paused{Node: 2}) // waits for the tick, and is folded
 		for _, v := range f.hub.viewers {
@@ -149,29 +149,29 @@ func TestASlowViewerMissesAndOthersDoNot(t *testing.T) {
 
 func TestBadFramesAreRefusedWithOneSentence(t *testing.T) {
 	f, _, _ := two(t, Config{})
-	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 1 << 20})
-	open := wire.Append(nil, 1, wire.Open{})
-	limited := fmt.Sprintf("read limited at %d bytes", wire.MaxUp+1)
+	hello := framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 1 << 20})
+	open := framing.Append(nil, 1, framing.Open{})
+	limited := fmt.Sprintf("read limited at %d bytes", framing.MaxUp+1)
 	for name, c := range map[string]struct {
 		frames [][]byte
 		text   bool
 		says   string
 	}{
-		"another major version": {[][]byte{wire.Append(nil, 0, wire.Hello{Major: 9})}, false,
+		"another major version": {[][]byte{framing.Append(nil, 0, framing.Hello{Major: 9})}, false,
 			"the viewer uses major version 9 of the protocol, but this server uses version 1"},
 		"no hello": {[][]byte{open}, false, "the first frame must be Hello"},
 		"no open":  {[][]byte{hello, hello}, false, "the second frame must be Open"},
-		"an open of no stream": {[][]byte{hello, wire.Append(nil, 0, wire.Open{})}, false,
+		"an open of no stream": {[][]byte{hello, framing.Append(nil, 0, framing.Open{})}, false,
 			"the second frame must be Open"},
 		"text":             {[][]byte{[]byte("hello")}, true, "frames must be binary, not text"},
 		"an empty frame":   {[][]byte{{}}, false, "an empty frame"},
 		"half a hello":     {[][]byte{hello[:3]}, false, "byte"},
-		"a frame down":     {[][]byte{hello, open, wire.Append(nil, 1, wire.End{})}, false, "69"},
+		"a frame down":     {[][]byte{hello, open, framing.Append(nil, 1, framing.End{})}, false, "69"},
 		"a second hello":   {[][]byte{hello, open, hello}, false, "type 1 is not allowed here"},
-		"too long a frame": {[][]byte{hello, open, make([]byte, wire.MaxUp+1)}, false, limited},
-		"a huge first one": {[][]byte{make([]byte, wire.MaxHello+1)}, false,
+		"too long a frame": {[][]byte{hello, open, make([]byte, framing.MaxUp+1)}, false, limited},
+		"a huge first one": {[][]byte{make([]byte, framing.MaxHello+1)}, false,
 			"read limited at 65537 bytes"},
-		"a broken command": {[][]byte{hello, open, {byte(wire.TypeDo), 1, 0xff}}, false, "command"},
+		"a broken command": {[][]byte{hello, open, {byte(framing.TypeDo), 1, 0xff}}, false, "command"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := f.dial()
@@ -202,15 +202,15 @@ func TestWhatOnlyANewerViewerKnowsIsPassedOver(t *testing.T) {
 	v.remote.Open("")
 	v.until("the header", v.remote.Ready)
 	v.write([]byte{62, 1})
-	v.write(wire.Append(nil, 7, wire.Close{})) // of a stream that there is not
+	v.write(framing.Append(nil, 7, framing.Close{})) // of a stream that there is not
 	v.remote.AskFork(3, trace.Position{})
-	var got wire.Body
+	var got framing.Body
 	v.until("an answer", func() bool {
 		b, ok := v.remote.Answer()
 		got = b
 		return ok
 	})
-	if b, ok := got.(wire.Forked); !ok || b.New != 3 || b.Why == "" {
+	if b, ok := got.(framing.Forked); !ok || b.New != 3 || b.Why == "" {
 		t.Errorf("the answer is %+v", got)
 	}
 }

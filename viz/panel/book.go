@@ -3,9 +3,9 @@ package panel
 import (
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/history"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -74,7 +74,7 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 		}
 	}
 	b.acknowledge(k, ev)
-	icon := world.IconIn(ev, before)
+	icon := eventtext.IconIn(ev, before)
 	if ev.Body != nil && ev.Body.Kind() == trace.KindPrinted {
 		icon = printIcon
 	}
@@ -89,7 +89,7 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 		}
 		return
 	}
-	id := world.Subject(ev)
+	id := eventtext.Subject(ev)
 	r := Row{K: k, At: ev.At, Icon: icon, Node: id, Name: name(&b.header, id), Text: text,
 		Section: section, attempt: try, id: history.IDOf(ev.ID)}
 	b.traffic.classify(&r, ev, before)

@@ -9,9 +9,9 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/eventicon"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/history"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -69,7 +69,7 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 	if set.Link.Fault() != "" {
 		row.Icon = eventicon.Cut
 	}
-	row.Text, row.Section = world.Sentence(ev, before)
+	row.Text, row.Section = eventtext.Sentence(ev, before)
 	b.add(row)
 
 	if rewires {
@@ -85,7 +85,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 	last := changes[len(changes)-1]
 	if len(changes) == 2 && changes[0].From == last.To && changes[0].To == last.From &&
 		changes[0].Link.Cut == last.Link.Cut {
-		return world.CutText(changes) // both directions of one link
+		return eventtext.CutText(changes) // both directions of one link
 	}
 
 	nodes := before.Nodes
@@ -121,7 +121,7 @@ func rewiringText(changes []trace.LinkSet, before *trace.State) string {
 	case !onlyBetweenSides:
 		return "The cut links are now: " + joinSome(cuts, ", ")
 	case sides.Count == 2 && len(changes) == 2*len(cuts) && !slices.ContainsFunc(changes, isHeal):
-		return world.CutText(changes) // no link was cut before, so the changes say everything
+		return eventtext.CutText(changes) // no link was cut before, so the changes say everything
 	}
 
 	names := make([]string, sides.Count)

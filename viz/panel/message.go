@@ -1,7 +1,7 @@
 package panel
 
 import (
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -33,7 +33,7 @@ func NewMessage(h trace.Header, s *trace.State, f *trace.Flight, now raft.Time) 
 	m := &f.Message
 	v := &Message{Node: f.Msg.Node, Boot: f.Msg.Boot, N: f.Msg.N, Copy: f.Copy,
 		From: name(&h, m.From), To: name(&h, m.To), Class: trace.ClassOf(m), Term: m.Term,
-		Title: world.MessageName(m), Text: world.MessageText(m), Bytes: f.Bytes,
+		Title: eventtext.MessageName(m), Text: eventtext.MessageText(m), Bytes: f.Bytes,
 		SentAt: f.SentAt, Held: f.Held, Left: -1, Took: -1}
 	if v.From == "" {
 		v.From = m.From.String()

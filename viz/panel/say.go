@@ -2,9 +2,9 @@ package panel
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/internal/narration"
@@ -24,15 +24,15 @@ func Tell(b *Book, k uint64, ev *trace.Event) Told {
 		text = forVisitor(text, ev, b.yours)
 	}
 	if sent, ok := ev.Body.(trace.Sent); ok {
-		section = world.MessageSection(&sent.Message)
+		section = eventtext.MessageSection(&sent.Message)
 	}
-	return Told{name(&b.header, world.Subject(ev)), text, section}
+	return Told{name(&b.header, eventtext.Subject(ev)), text, section}
 }
 
 // sentence is world.Sentence without the reasons that the run's bug makes untrue, or that a real
 // server cannot know. It adds that a real follower's refusal need not reach the client.
 func (b *Book) sentence(ev *trace.Event, before *trace.State) (text, section string) {
-	text, section = world.Sentence(ev, before)
+	text, section = eventtext.Sentence(ev, before)
 	text = ruleoff.Trim(assessment.DisabledRule(&b.header), ev, text)
 	if b.header.Epoch == 0 { // only real servers have an epoch
 		return text, section

@@ -1,7 +1,7 @@
 package player
 
 import (
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -70,7 +70,7 @@ func sight(s *trace.State, who, about raft.NodeID) (v seen) {
 
 // came gives what became so by an event. What it is the list of events says too, by its sign.
 func (h *hunt) came(ev *trace.Event, was, now *seen) (set came) {
-	u, sign := &h.until, world.Icon(ev)
+	u, sign := &h.until, eventtext.Icon(ev)
 	if u.Node == 0 || u.Node == ev.ID.Node {
 		set = cameNamed(sign) & (cameLeader | cameTruncate | cameViolation)
 		if now.commit > was.commit && (sign == "commit" || u.Node != 0) {

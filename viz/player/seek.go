@@ -3,7 +3,7 @@ package player
 import (
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -60,7 +60,7 @@ func (by By) ends(ev *trace.Event) bool {
 		k := ev.Body.Kind()
 		return k == trace.KindDelivered || k == trace.KindDropped
 	}
-	return world.Icon(ev) != ""
+	return eventtext.Icon(ev) != ""
 }
 
 // stepping is a step forward that a driven source has to make first.

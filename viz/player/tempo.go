@@ -3,9 +3,9 @@ package player
 import (
 	"math"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -125,7 +125,7 @@ func (p *Player) notable() (found bool) {
 	waits := !led(p.cursor.State())
 	for k = max(k, p.line.First()); k < end; k++ {
 		ev, ok := p.line.Event(k)
-		if icon := world.Icon(&ev); ok && icon != "" && !(waits && icon == "client") {
+		if icon := eventtext.Icon(&ev); ok && icon != "" && !(waits && icon == "client") {
 			return true
 		}
 	}

@@ -3,8 +3,8 @@ package line
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // branchShift sets the streams of branches apart from those of lines with a carrier of their own.
@@ -36,7 +36,7 @@ func (l *Line) newStream() *Line {
 	root.made++
 	b := &Line{out: l.out, stream: root.stream | root.made<<branchShift, stops: l.stops, root: root,
 		where: l.stops[home].uri, connected: true}
-	b.remote = wire.NewRemote(b.stream, func(f []byte) { l.out.Send(root.stream, f) })
+	b.remote = framing.NewRemote(b.stream, func(f []byte) { l.out.Send(root.stream, f) })
 	root.branches = append(root.branches, b)
 	return b
 }
@@ -51,7 +51,7 @@ func (l *Line) Linked() (link, why string, ok bool) {
 		if !ok {
 			return "", "", false
 		}
-		if answer, ok := a.(wire.Linked); ok {
+		if answer, ok := a.(framing.Linked); ok {
 			return answer.Link, answer.Why, true
 		}
 	}
@@ -71,13 +71,13 @@ func (l *Line) feedBranches(frame []byte) {
 	if len(l.branches) == 0 {
 		return
 	}
-	t, stream, _, err := wire.Split(frame)
+	t, stream, _, err := framing.Split(frame)
 	if err != nil {
 		return // the line itself says so
 	}
-	if t == wire.TypeForked {
-		if _, b, err := wire.Decode(frame); err == nil {
-			forked := b.(wire.Forked)
+	if t == framing.TypeForked {
+		if _, b, err := framing.Decode(frame); err == nil {
+			forked := b.(framing.Forked)
 			stream = forked.New
 			if forked.Why == "" {
 				return

@@ -3,10 +3,10 @@ package line
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const (
@@ -95,7 +95,7 @@ func TestADenialNamesTheMemberThatNeedsAToken(t *testing.T) {
 	l, _ := live(t)
 	l.Drop("Gone.")
 	l.Greet()
-	l.Feed(wire.Append(nil, 1, wire.End{Why: denial.BadToken}))
+	l.Feed(framing.Append(nil, 1, framing.End{Why: denial.BadToken}))
 	if l.Retrying() || l.Where() != "ws://h:7002" || !denial.Is(l.Lost()) {
 		t.Errorf("retrying %v at %s: %q", l.Retrying(), l.Where(), l.Lost())
 	}

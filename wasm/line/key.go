@@ -6,8 +6,8 @@ package line
 // part of a URI.
 
 import (
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Key is the web UI's credential for the server that a connection leads to.
@@ -38,12 +38,12 @@ func (l *Line) credential() string {
 
 // refusesKey reports whether a frame ends the connection because of the key that was sent.
 func (l *Line) refusesKey(frame []byte) bool {
-	t, _, _, err := wire.Split(frame)
-	if l.key.Text == "" || err != nil || t != wire.TypeEnd {
+	t, _, _, err := framing.Split(frame)
+	if l.key.Text == "" || err != nil || t != framing.TypeEnd {
 		return false
 	}
-	_, body, _ := wire.Decode(frame) // Feed reports a malformed frame
-	end, ok := body.(wire.End)
+	_, body, _ := framing.Decode(frame) // Feed reports a malformed frame
+	end, ok := body.(framing.End)
 	return ok && end.Why == denial.BadToken
 }
 

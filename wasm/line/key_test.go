@@ -4,21 +4,21 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // presented returns the credential of each connection.
 func (p *page) presented() (all []string) {
 	for _, body := range p.up {
-		if hello, ok := body.(wire.Hello); ok {
+		if hello, ok := body.(framing.Hello); ok {
 			all = append(all, hello.Token)
 		}
 	}
 	return all
 }
 
-func end(why string) []byte { return wire.Append(nil, 0, wire.End{Why: why}) }
+func end(why string) []byte { return framing.Append(nil, 0, framing.End{Why: why}) }
 
 // keyed returns a line that has presented a key, and a counter of that key's refusals.
 func keyed(t *testing.T, a Address) (*Line, *page, *int) {

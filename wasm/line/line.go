@@ -3,10 +3,10 @@ package line
 import (
 	"errors"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Outside is what a line needs of the page. A carrier is a Worker or a socket; a stream has one at
@@ -26,7 +26,7 @@ type Line struct {
 	out    Outside
 	stream uint64
 	token  string
-	remote *wire.Remote
+	remote *framing.Remote
 
 	key        Key  // of the current connection
 	keyRefused bool // a key was refused since the last header
@@ -60,7 +60,7 @@ var (
 func New(stream uint64, a Address, out Outside) *Line {
 	l := &Line{out: out, stream: stream, token: a.Token, pageHost: a.PageHost,
 		stops: []stop{{uri: a.URI}}, where: a.URI}
-	l.remote = wire.NewRemote(stream, func(f []byte) { out.Send(stream, f) })
+	l.remote = framing.NewRemote(stream, func(f []byte) { out.Send(stream, f) })
 	return l
 }
 
@@ -101,18 +101,18 @@ func (l *Line) Feed(frame []byte) {
 		l.Drop("The data from " + l.host() + " is not valid: " + err.Error() + ".")
 		return
 	}
-	t, _, _, _ := wire.Split(frame)
+	t, _, _, _ := framing.Split(frame)
 	switch {
-	case t == wire.TypeHeader:
+	case t == framing.TypeHeader:
 		l.arrive()
-	case t == wire.TypeEvents:
+	case t == framing.TypeEvents:
 		l.tries = 0
-	case t == wire.TypeEnd && denial.Is(l.remote.Ended()):
+	case t == framing.TypeEnd && denial.Is(l.remote.Ended()):
 		// The page asks for a token for this address.
 		l.connected, l.retrying, l.lost = false, false, l.denialReason()
 		l.where, l.lostAt = l.uri(), l.Edge()
 		l.hangUp(l.lost)
-	case t == wire.TypeEnd && l.roams():
+	case t == framing.TypeEnd && l.roams():
 		l.Drop(sentence(l.remote.Ended()))
 	}
 }

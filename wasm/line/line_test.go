@@ -5,22 +5,22 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // page is what is outside of a line.
 type page struct {
 	t     *testing.T
-	up    []wire.Body
+	up    []framing.Body
 	dials []string
 	waits []raft.Time
 	hung  int
 }
 
 func (p *page) Send(_ uint64, frame []byte) {
-	_, b, err := wire.Decode(frame)
+	_, b, err := framing.Decode(frame)
 	if err != nil {
 		p.t.Fatal(err)
 	}
@@ -43,7 +43,7 @@ func cluster(name byte) trace.Header {
 	return h
 }
 
-func header(h trace.Header) []byte { return wire.Append(nil, 1, wire.Header{Header: h}) }
+func header(h trace.Header) []byte { return framing.Append(nil, 1, framing.Header{Header: h}) }
 
 // events makes a frame of heartbeats' worth of events of S1, with these numbers.
 func events(numbers ...uint64) []byte {
@@ -55,7 +55,7 @@ func events(numbers ...uint64) []byte {
 		b = enc.Append(b, &trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: n}, At: at,
 			Body: trace.Applied{From: 1, To: 1}})
 	}
-	return wire.Append(nil, 1, wire.Events{Reached: at, N: uint64(len(numbers)), Bytes: b})
+	return framing.Append(nil, 1, framing.Events{Reached: at, N: uint64(len(numbers)), Bytes: b})
 }
 
 // live gives a line to the first node of a live cluster, with three events.
@@ -89,9 +89,9 @@ func TestALineGoesOnAtTheNextNode(t *testing.T) {
 	for how, lose := range map[string]func(*Line){
 		"its carrier goes": func(l *Line) { l.Drop("The connection to h:7001 has ended.") },
 		"the hub ends it": func(l *Line) {
-			l.Feed(wire.Append(nil, 1, wire.End{Why: "the server is shutting down"}))
+			l.Feed(framing.Append(nil, 1, framing.End{Why: "the server is shutting down"}))
 		},
-		"a frame is broken": func(l *Line) { l.Feed([]byte{byte(wire.TypeEvents)}) },
+		"a frame is broken": func(l *Line) { l.Feed([]byte{byte(framing.TypeEvents)}) },
 	} {
 		l, p := live(t)
 		take(t, l)
@@ -110,7 +110,7 @@ func TestALineGoesOnAtTheNextNode(t *testing.T) {
 		}
 		p.up = nil
 		l.Greet()
-		hello, open := p.up[0].(wire.Hello), p.up[1].(wire.Open)
+		hello, open := p.up[0].(framing.Hello), p.up[1].(framing.Open)
 		if open.URI != "ws://h:7002" || hello.Token != "secret" || len(hello.Seen) != 1 ||
 			hello.Seen[0].N != 3 || hello.Since != 3*raft.Millisecond {
 			t.Errorf("%s: it says %+v and asks for %+v", how, hello, open)

@@ -17,9 +17,9 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const (
@@ -173,11 +173,11 @@ func (l *Line) host() string {
 
 // stranger reports whether a frame is the header of another cluster than the one that is watched.
 func (l *Line) stranger(frame []byte) bool {
-	if t, _, _, err := wire.Split(frame); err != nil || t != wire.TypeHeader || !l.roams() {
+	if t, _, _, err := framing.Split(frame); err != nil || t != framing.TypeHeader || !l.roams() {
 		return false
 	}
-	_, b, err := wire.Decode(frame)
-	h, ok := b.(wire.Header)
+	_, b, err := framing.Decode(frame)
+	h, ok := b.(framing.Header)
 	return err == nil && ok && h.Header.Cluster != l.remote.Header().Cluster
 }
 

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"syscall/js"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/viz"
 	"github.com/raftarium/raftarium/wasm/line"
 )
@@ -75,8 +75,8 @@ func (b *bridge) feed(args []js.Value) any {
 		return nil
 	}
 	n := args[0].Get("length").Int()
-	if n > wire.MaxDown {
-		l.Drop(fmt.Sprintf("A frame of %d bytes came, over the %d allowed.", n, wire.MaxDown))
+	if n > framing.MaxDown {
+		l.Drop(fmt.Sprintf("A frame of %d bytes came, over the %d allowed.", n, framing.MaxDown))
 		return nil
 	}
 	if cap(b.in) < n {

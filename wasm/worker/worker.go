@@ -8,9 +8,9 @@ package worker
 import (
 	"syscall/js"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/wasm/internal/yield"
 )
 
@@ -24,7 +24,7 @@ const (
 // Worker serves the page. What the page wants comes by a js.Func and is handled by one goroutine,
 // in turn with slices of work.
 type Worker struct {
-	session *wire.Session
+	session *framing.Session
 	wishes  []js.Value    // that wait, in order
 	wished  chan struct{} // one has come
 	yield   func()
@@ -41,7 +41,7 @@ type Worker struct {
 func Serve(open func(uri string) (trace.Source, error), ask func(wish js.Value)) {
 	w := &Worker{wished: make(chan struct{}, 1), yield: yield.New(),
 		clock: js.Global().Get("performance"), ask: ask}
-	w.session = wire.NewSession(w.track(open), post)
+	w.session = framing.NewSession(w.track(open), post)
 	js.Global().Set("raftariumEngine", map[string]any{"take": js.FuncOf(w.take),
 		"reportIdle": js.FuncOf(w.reportIdle)})
 	for {

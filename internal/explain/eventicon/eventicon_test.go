@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/eventicon"
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -31,7 +31,7 @@ func TestWorldChoosesTheNamedIcons(t *testing.T) {
 		eventicon.Down:      decided(raft.Note{Kind: raft.NoteQuorumLost}),
 		eventicon.Violation: trace.Violation{},
 	} {
-		if got := world.Icon(&trace.Event{Body: body}); got != want {
+		if got := eventtext.Icon(&trace.Event{Body: body}); got != want {
 			t.Errorf("the icon of %+v is %q, want %q", body, got, want)
 		}
 	}

@@ -1,4 +1,4 @@
-package world
+package eventtext
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/facts"
@@ -12,12 +12,15 @@ import (
 // all the time and only fills lists: heartbeats, time-outs, saves, acknowledgements.
 func Icon(ev *trace.Event) string { return IconIn(ev, nil) }
 
+// HasIcon reports whether an event has an icon, and thus a row in a list of events.
+func HasIcon(ev *trace.Event) bool { return Icon(ev) != "" }
+
 // IconIn is Icon with what the state just before the event adds: a follower that only goes to a new
 // term is not worth a line, a leader that steps down is.
 func IconIn(ev *trace.Event, s *trace.State) string {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
-		me := find(s, ev.ID.Node)
+		me := facts.Node(s, ev.ID.Node)
 		// Unlike a polled commit index, one that the lab has read comes with the entry's term.
 		fromLab := ev.How == trace.Inferred || ev.How == trace.Sampled && b.Note.LogTerm != 0
 		if fromLab && b.Note.Kind == raft.NoteCommitAdvanced && me != nil &&
@@ -57,7 +60,7 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 			return "hand"
 		}
 	case trace.Silent:
-		if n := find(s, b.Node); factOf(n, trace.FactReported) == trace.ReportedInactive {
+		if n := facts.Node(s, b.Node); factOf(n, trace.FactReported) == trace.ReportedInactive {
 			return "" // the leader's report has its own line
 		} else if facts.NotVisible(n) {
 			return "follower" // a neutral sign, because this is no fault of the server

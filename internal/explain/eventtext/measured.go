@@ -1,35 +1,17 @@
-package world
+package eventtext
 
 import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft/trace"
 )
-
-// maxFacts is the maximum number of trace.Fact values that are stored per server.
-const maxFacts = 32
-
-// applyFacts adds, replaces or removes the facts of a server. Facts stay in the order in which they
-// were first reported.
-func applyFacts(n *trace.NodeState, m *trace.Measured) {
-	for _, f := range m.Facts {
-		k := slices.IndexFunc(n.Facts, func(o trace.Fact) bool { return o.Name == f.Name })
-		switch {
-		case k >= 0 && f.Value == "":
-			n.Facts = slices.Delete(n.Facts, k, k+1)
-		case k >= 0:
-			n.Facts[k] = f
-		case f.Value != "" && len(n.Facts) < maxFacts:
-			n.Facts = append(n.Facts, f)
-		}
-	}
-}
 
 // newAlarm returns the first fact in m that prevents writes and is not yet in the state s. ok is
 // false if there is none.
 func newAlarm(m *trace.Measured, s *trace.State) (f trace.Fact, ok bool) {
-	n := find(s, m.Node)
+	n := facts.Node(s, m.Node)
 	for _, f := range m.Facts {
 		if f.Bad && (n == nil || !slices.Contains(n.Facts, f)) {
 			return f, true

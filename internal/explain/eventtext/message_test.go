@@ -1,10 +1,10 @@
-package world_test
+package eventtext_test
 
 import (
 	"fmt"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -74,7 +74,7 @@ func TestMessages(t *testing.T) {
 	}
 	for _, c := range cases {
 		m := raft.Message{From: 1, To: 2, Body: c.body}
-		if got := world.MessageText(&m); got != c.says {
+		if got := eventtext.MessageText(&m); got != c.says {
 			t.Errorf("%T says\n%s\nnot\n%s", c.body, got, c.says)
 		}
 		st := led()
@@ -144,7 +144,7 @@ func TestCarried(t *testing.T) {
 		Body: &raft.ReadIndex{}}}}
 	want := "sends S2: which entry must be applied before a read is answered? (seen only when it " +
 		"was received)"
-	if got, _ := world.Sentence(&ev, nil); got != want {
+	if got, _ := eventtext.Sentence(&ev, nil); got != want {
 		t.Errorf("of a send that was inferred it says\n%s", got)
 	}
 }

@@ -1,4 +1,4 @@
-package world
+package eventtext
 
 import (
 	"fmt"
@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,9 +26,9 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 			return observedText(ev.ID.Node, &b.Note), ""
 		}
 		if ev.How == trace.Inferred {
-			return inferredText(ev.ID.Node, &b.Note), sectionOf(&b.Note, find(s, ev.ID.Node))
+			return inferredText(ev.ID.Node, &b.Note), sectionOf(&b.Note, facts.Node(s, ev.ID.Node))
 		}
-		return decidedText(ev, &b.Note, s), sectionOf(&b.Note, find(s, ev.ID.Node))
+		return decidedText(ev, &b.Note, s), sectionOf(&b.Note, facts.Node(s, ev.ID.Node))
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Duplicated, trace.Rescheduled,
 		trace.Flow:
 		return carriedText(ev, s), ""
@@ -46,15 +47,15 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 	case trace.Saved, trace.SaveFailed, trace.Applied, trace.Loaded:
 		return diskText(ev), ""
 	case trace.Silent:
-		if why := factOf(find(s, b.Node), trace.FactNotVisible); why != "" {
+		if why := factOf(facts.Node(s, b.Node), trace.FactNotVisible); why != "" {
 			return "is not visible from here: " + why, ""
 		}
-		if why := factOf(find(s, b.Node), trace.FactNoAnswer); why != "" {
+		if why := factOf(facts.Node(s, b.Node), trace.FactNoAnswer); why != "" {
 			return "does not answer: " + why, ""
 		}
 		return lifeText(ev), ""
 	case trace.Crashed:
-		return crashedText(&b, find(s, b.Node)), ""
+		return crashedText(&b, facts.Node(s, b.Node)), ""
 	case trace.Started, trace.Paused, trace.Resumed, trace.Stopped:
 		return lifeText(ev), ""
 	}
@@ -86,7 +87,7 @@ func Subject(ev *trace.Event) raft.NodeID {
 		trace.Returned:
 		return 0
 	}
-	if server(ev.ID.Node) {
+	if world.IsServer(ev.ID.Node) {
 		return ev.ID.Node
 	}
 	return 0
@@ -263,7 +264,7 @@ func besideText(ev *trace.Event) string {
 			return fmt.Sprintf("From here on, events of %v are left out", ev.ID.Node)
 		}
 		text := count(b.Count, "event", "events")
-		if server(ev.ID.Node) {
+		if world.IsServer(ev.ID.Node) {
 			text += " of " + ev.ID.Node.String()
 		}
 		if text += " are missing here"; b.Count == 1 {

@@ -1,11 +1,13 @@
-package world
+package eventtext
 
 import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -15,13 +17,13 @@ func requestAt(s *trace.State, id raft.NodeID, i raft.Index) *trace.Request {
 	if s == nil {
 		return nil
 	}
-	me := find(s, id)
+	me := facts.Node(s, id)
 	for k := range s.Requests {
 		if r := &s.Requests[k]; r.Node == id && r.Index == i && stands(r, me) {
 			return r
 		}
 	}
-	return waitingAt(s, id)
+	return world.WaitingAt(s, id)
 }
 
 // stands reports whether a request that a leader gave a place is still there. What it took before
@@ -125,7 +127,7 @@ func savedOn(me *trace.NodeState, i raft.Index) []raft.NodeID {
 func lacking(s *trace.State, who []raft.NodeID, i raft.Index, term raft.Term) []raft.NodeID {
 	var lacks []raft.NodeID
 	for _, id := range who {
-		n := find(s, id)
+		n := facts.Node(s, id)
 		if n == nil || !n.Known || n.Silent {
 			continue
 		}

@@ -1,10 +1,11 @@
-package world
+package eventtext
 
 import (
 	"fmt"
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -254,7 +255,7 @@ func flightOf(s *trace.State, msg trace.EventID, number uint32) *trace.Flight {
 	if s == nil {
 		return nil
 	}
-	if i := findFlight(s, msg, number); i >= 0 {
+	if i := world.FindFlight(s, msg, number); i >= 0 {
 		return &s.Flights[i]
 	}
 	return nil
@@ -335,7 +336,7 @@ func findOrNil(s *trace.State, id trace.EventID) *trace.Request {
 	if s == nil {
 		return nil
 	}
-	return findRequest(s, id)
+	return world.FindRequest(s, id)
 }
 
 // answeredText tells what a server answers.

@@ -1,8 +1,9 @@
-package world
+package eventtext
 
 import (
 	"fmt"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -10,7 +11,7 @@ import (
 
 // decidedText tells a decision of the core.
 func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
-	me := find(s, ev.ID.Node)
+	me := facts.Node(s, ev.ID.Node)
 	if me != nil && !me.Known {
 		me = nil
 	}

@@ -1,4 +1,4 @@
-package world
+package eventtext
 
 // This file describes the decisions about votes.
 
@@ -29,7 +29,7 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	}
 
 	text := fmt.Sprintf("would vote for %v in term %d", n.Peer, n.Term)
-	c := find(s, n.Peer)
+	c := facts.Node(s, n.Peer)
 	if me == nil || !facts.Running(c) || c.Role != raft.PreCandidate {
 		return text
 	}

@@ -1,4 +1,4 @@
-package world
+package eventtext
 
 import (
 	"fmt"
@@ -6,24 +6,6 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
-
-// applySetting applies a changed setting to the state, its links and its election timers.
-func applySetting(s *trace.State, at raft.Time, c *trace.SettingChanged) {
-	s.Settings = c.Settings
-	for i := range s.Links {
-		s.Links[i].Link = c.Link(s.Links[i].Link)
-	}
-	for _, t := range c.Timers {
-		if n := find(s, t.Node); n != nil {
-			n.Deadline, n.DeadlineFrom = at+t.Left, at
-		}
-	}
-	if s.Settings.ManualElections {
-		for i := range s.Nodes {
-			s.Nodes[i].Deadline, s.Nodes[i].DeadlineFrom = 0, 0
-		}
-	}
-}
 
 // settingText describes a changed setting for the event list.
 func settingText(c *trace.SettingChanged) string {

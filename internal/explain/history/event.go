@@ -6,8 +6,8 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/eventicon"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -124,14 +124,14 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 	if ev.Body.Kind() == trace.KindLinkSet {
 		before = nil // a single server's state does not track links
 	}
-	icon := world.IconIn(ev, before)
+	icon := eventtext.IconIn(ev, before)
 	if icon == "" {
 		return nil
 	}
 
-	e := &Event{ID: IDOf(ev.ID), At: at, Node: world.Subject(ev), Icon: icon, Kind: kind,
+	e := &Event{ID: IDOf(ev.ID), At: at, Node: eventtext.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
-	e.Text, e.Section = world.Sentence(ev, before)
+	e.Text, e.Section = eventtext.Sentence(ev, before)
 	// The sentence about a leadership transfer may say that the leader's disk is slow. On a real
 	// server, writes also seem slow if the process gets no CPU time, so remove the claim about the
 	// disk from the sentence.

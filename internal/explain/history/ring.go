@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -108,7 +108,7 @@ func (r *Ring) mergeLink(set *trace.LinkSet, at raft.Time) bool {
 	if n := len(r.links); n > 0 && k >= 0 && r.links[n-1].Link == set.Link &&
 		r.events[k].Node == 0 && at-r.events[k].At < duplicateWindow/10 {
 		r.links = append(r.links, *set)
-		r.events[k].Text, r.events[k].Section = world.CutText(r.links), ""
+		r.events[k].Text, r.events[k].Section = eventtext.CutText(r.links), ""
 		r.events[k].Revision++
 		r.touch(k)
 		return true

@@ -3,8 +3,8 @@ package latencytext_test
 import (
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/latencytext"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -23,7 +23,7 @@ func TestNoSentenceBlamesADiskOrALink(t *testing.T) {
 			Peer: 2, Index: 9},
 	} {
 		ev := &trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: note}}
-		text, _ := world.Sentence(ev, nil)
+		text, _ := eventtext.Sentence(ev, nil)
 		if got := latencytext.WithoutCause(ev, text); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)
 		}

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -210,7 +210,7 @@ func (a *arranger) addLinkBanners() {
 		case len(links) > 1 && effect == linkAltered:
 			a.addBannerRow(BannerRow, first, a.alteredLinksText(links))
 		case len(links) > 1:
-			a.addBannerRow(BannerRow, first, a.names.Relabel(world.CutText(links)))
+			a.addBannerRow(BannerRow, first, a.names.Relabel(eventtext.CutText(links)))
 		}
 	}
 	a.links = nil
@@ -223,6 +223,6 @@ func (a *arranger) alteredLinksText(links []trace.LinkSet) string {
 	if len(links) != 2 || links[1] != reverse {
 		return fmt.Sprintf("%d links change", len(links))
 	}
-	text, _ := world.Sentence(&trace.Event{Body: first}, nil)
+	text, _ := eventtext.Sentence(&trace.Event{Body: first}, nil)
 	return fmt.Sprintf("%s (both directions)", a.names.Relabel(text))
 }

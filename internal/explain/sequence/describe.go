@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -16,7 +16,7 @@ import (
 const InferredMark = "≈"
 
 // Moment formats a time for the margin, such as "1.166 s". It rounds, as the page's panels do.
-func Moment(t raft.Time) string { return world.Moment(t + raft.Millisecond/2) }
+func Moment(t raft.Time) string { return eventtext.Moment(t + raft.Millisecond/2) }
 
 // Duration formats a wait, such as "187 ms".
 func Duration(t raft.Time) string { return status.Span(t) }

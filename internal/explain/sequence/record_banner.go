@@ -5,8 +5,8 @@ package sequence
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -35,7 +35,7 @@ func (r *Recorder) addBanner(kind stepKind, ev *trace.Event, text string) *detai
 
 // sentence returns the sentence that Events shows for an event.
 func (r *Recorder) sentence(ev *trace.Event) string {
-	text, _ := world.Sentence(ev, r.state)
+	text, _ := eventtext.Sentence(ev, r.state)
 	return r.names.Relabel(text)
 }
 

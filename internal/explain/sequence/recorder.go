@@ -4,6 +4,7 @@ package sequence
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
@@ -286,7 +287,7 @@ func (r *Recorder) recordStatus(ev *trace.Event, n *trace.NodeState, firstStep i
 
 // subjectOf returns the server whose status an event may change.
 func subjectOf(ev *trace.Event) raft.NodeID {
-	if id := world.Subject(ev); id != 0 {
+	if id := eventtext.Subject(ev); id != 0 {
 		return id
 	}
 	return ev.ID.Node

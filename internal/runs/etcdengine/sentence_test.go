@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
@@ -35,10 +36,10 @@ func TestSentencesShowNoDefaultAsAnObservation(t *testing.T) {
 			for i := range events {
 				ev := &events[i]
 				if b, ok := ev.Body.(trace.Decided); ok {
-					text, _ := world.Sentence(ev, &state)
+					text, _ := eventtext.Sentence(ev, &state)
 					me := state.Node(ev.ID.Node)
 					if defaults.MatchString(text) || contradicts(text, &b.Note, me, advanced[me.ID]) {
-						t.Fatalf("seed %d: %s", seed, world.LineIn(ev, &state))
+						t.Fatalf("seed %d: %s", seed, eventtext.LineIn(ev, &state))
 					}
 					advanced[me.ID] = b.Note.Kind == raft.NoteTermAdvanced
 					for _, part := range [...]string{"a membership change", "logs disagree", "refused"} {

@@ -4,6 +4,7 @@ import (
 	"io"
 	"strconv"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/traces/ndjson"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
@@ -239,7 +240,7 @@ func (p *perfetto) after(ev *trace.Event) {
 		}
 		return
 	}
-	id := world.Subject(ev)
+	id := eventtext.Subject(ev)
 	if id == 0 {
 		id = ev.ID.Node
 	}

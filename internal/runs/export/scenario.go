@@ -5,8 +5,8 @@ import (
 	"io"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/runs/scenario"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -35,7 +35,7 @@ func writeScenario(w io.Writer, r *Recording) error {
 }
 
 func titleOf(h *trace.Header, end *tally) string {
-	return fmt.Sprintf("A recorded run of %s, seed %d", world.Moment(end.at), h.Seed)
+	return fmt.Sprintf("A recorded run of %s, seed %d", eventtext.Moment(end.at), h.Seed)
 }
 
 // comparison returns a comment that says how a script's run relates to the recorded one.

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -51,7 +52,7 @@ func tells(ev *trace.Event, before *trace.State) bool {
 	case trace.Duplicated, trace.Rescheduled, trace.Flow:
 		return false
 	}
-	return world.IconIn(ev, before) != ""
+	return eventtext.IconIn(ev, before) != ""
 }
 
 // shiviz is a log in the making.
@@ -83,13 +84,13 @@ func (s *shiviz) write(ev *trace.Event) {
 	}
 	s.now[k][k]++
 	s.keep(ev, s.now[k])
-	text, _ := world.Sentence(ev, &s.state)
+	text, _ := eventtext.Sentence(ev, &s.state)
 	text = ruleoff.Trim(s.bug, ev, text)
-	if id := world.Subject(ev); id != 0 {
+	if id := eventtext.Subject(ev); id != 0 {
 		text = id.String() + " " + text
 	}
 	text = strings.ReplaceAll(strings.ReplaceAll(s.names.Relabel(text), "\n", " "), "\r", " ")
-	s.out.text(s.hosts[k] + " " + s.clock(k) + "\n" + world.Moment(ev.At) + "  " + text + "\n")
+	s.out.text(s.hosts[k] + " " + s.clock(k) + "\n" + eventtext.Moment(ev.At) + "  " + text + "\n")
 }
 
 // keep remembers the clock of what others follow from.
@@ -138,7 +139,7 @@ func hostOf(ev *trace.Event) string {
 	case trace.Violation:
 		return "checker"
 	}
-	if id := world.Subject(ev); id != 0 {
+	if id := eventtext.Subject(ev); id != 0 {
 		return id.String()
 	}
 	switch id := ev.ID.Node; {

@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -40,7 +40,7 @@ func (c *sightings) observe(w *watch, ev *trace.Event, s *trace.State) {
 		c.matches++
 		return
 	}
-	last := watch{node: world.Subject(ev)}
+	last := watch{node: eventtext.Subject(ev)}
 	switch b := ev.Body.(type) {
 	case trace.Decided:
 		if b.Note.Kind != w.note {
@@ -224,7 +224,7 @@ func named(names []string, name string) bool {
 
 // matches reports whether an event is what is asked for. s is the state before it.
 func (w *watch) matches(ev *trace.Event, s *trace.State) bool {
-	if ev.Body.Kind() != w.kind || w.node != 0 && w.node != world.Subject(ev) {
+	if ev.Body.Kind() != w.kind || w.node != 0 && w.node != eventtext.Subject(ev) {
 		return false
 	}
 	switch b := ev.Body.(type) {

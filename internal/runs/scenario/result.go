@@ -6,8 +6,8 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -180,7 +180,7 @@ func (t *teller) event(ev *trace.Event, s *trace.State) {
 			return
 		}
 	}
-	icon := world.IconIn(ev, s)
+	icon := eventtext.IconIn(ev, s)
 	if t.cuts(); icon == "" || ev.Body.Kind() == trace.KindStarted && ev.ID.Boot == 1 {
 		return
 	}
@@ -188,7 +188,7 @@ func (t *teller) event(ev *trace.Event, s *trace.State) {
 }
 
 func (t *teller) told(ev *trace.Event, s *trace.State) string {
-	return ruleoff.Trim(t.bug, ev, strings.TrimLeft(world.LineIn(ev, s), " "))
+	return ruleoff.Trim(t.bug, ev, strings.TrimLeft(eventtext.LineIn(ev, s), " "))
 }
 
 // cuts writes the links that were just cut or healed.
@@ -199,7 +199,7 @@ func (t *teller) cuts() {
 	case 1:
 		t.line(t.link)
 	default:
-		t.line(fmt.Sprintf("%s      %s", moment(t.p.cluster.Now()), world.CutText(t.links)))
+		t.line(fmt.Sprintf("%s      %s", moment(t.p.cluster.Now()), eventtext.CutText(t.links)))
 	}
 	t.links = nil
 }
@@ -229,7 +229,7 @@ func standing(s *trace.State) string {
 			vote = n.Vote.String()
 		}
 		b.WriteString(fmt.Sprintf("    %v %s, term %d, vote %s, log %s, commit %d\n", n.ID, role,
-			n.Term, vote, world.LogText(&n.Log), n.Commit))
+			n.Term, vote, eventtext.LogText(&n.Log), n.Commit))
 	}
 	return b.String()
 }

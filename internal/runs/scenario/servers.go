@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -144,7 +144,7 @@ func readLog(l *line, _ *Scenario) (predicate, error) {
 	}
 	ids, err := l.mustOn()
 	want, of := strings.Join(words, " "), func(n *trace.NodeState) string {
-		return world.LogText(&n.Log)
+		return eventtext.LogText(&n.Log)
 	}
 	return everywhere(ids, func(n *trace.NodeState) bool { return of(n) == want },
 		func(nodes []*trace.NodeState) string { return "the log is " + valuesOn(nodes, of) }), err

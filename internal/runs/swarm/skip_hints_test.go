@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/internal/traces/world"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -25,7 +25,7 @@ func TestSkipHintsIsSafeAndLive(t *testing.T) {
 				reply.Why == raft.WhyLogTooShort || reply.Why == raft.WhyLogConflict {
 				t.Fatalf("seed %d: %v sent a hint: %+v", seed, ev.ID.Node, reply)
 			}
-			if text := world.MessageText(&sent.Message); strings.Contains(text, "try after") {
+			if text := eventtext.MessageText(&sent.Message); strings.Contains(text, "try after") {
 				t.Fatalf("seed %d: the text of a rejection has a hint: %s", seed, text)
 			}
 		}})

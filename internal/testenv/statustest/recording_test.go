@@ -8,8 +8,8 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -40,7 +40,7 @@ func recordings(t *testing.T,
 		}
 		moment()
 		reader.observe = func(ev *trace.Event) {
-			if world.Icon(ev) != "" || reader.events < 20 {
+			if eventtext.Icon(ev) != "" || reader.events < 20 {
 				moment()
 			}
 		}

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -17,7 +17,7 @@ import (
 // entry of each log is; it may be nil.
 func Describe(s *trace.State, b *trace.Bodies) string {
 	var d strings.Builder
-	d.WriteString(fmt.Sprintf("at %s, %s, hash %s\n", world.Moment(s.At),
+	d.WriteString(fmt.Sprintf("at %s, %s, hash %s\n", eventtext.Moment(s.At),
 		events(uint64(s.Events)), trace.HashText(s.Hash)))
 	for i := range s.Nodes {
 		d.WriteString(strings.TrimRight(describeNode(s, b, &s.Nodes[i]), " "))
@@ -61,7 +61,7 @@ func describeNode(s *trace.State, b *trace.Bodies, n *trace.NodeState) string {
 	} else {
 		d.WriteString("       ")
 	}
-	d.WriteString(column("log ", world.LogText(&n.Log), 20) +
+	d.WriteString(column("log ", eventtext.LogText(&n.Log), 20) +
 		column(" commit ", digits(n.Commit), 4) + column(" applied ", digits(n.Applied), 4) +
 		column(" saved ", digits(n.SavedLast.Index), 4))
 	if n.Snapshot.Index > 0 {
@@ -139,7 +139,7 @@ func lastText(b *trace.Bodies, n *trace.NodeState) string {
 
 func describeFlight(s *trace.State, f *trace.Flight) string {
 	m := &f.Message
-	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, world.MessageText(m))
+	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, eventtext.MessageText(m))
 	if f.Copy > 0 {
 		text += fmt.Sprintf("  copy %d", f.Copy)
 	}

@@ -24,7 +24,7 @@ var literalCauses = map[string][]string{
 
 	"internal/traces/world/apply_node.go": {downcause.Wiped, downcause.Stopped},
 	"internal/traces/world/apply_note.go": {downcause.Stopped},
-	"internal/traces/world/sentence.go": {downcause.Killed, downcause.Died, downcause.PowerLost,
+	"internal/explain/eventtext/sentence.go": {downcause.Killed, downcause.Died, downcause.PowerLost,
 		downcause.DiskError, downcause.DamagedLog, downcause.Wiped, downcause.Removed,
 		downcause.Broken},
 

@@ -1,4 +1,4 @@
-package wire_test
+package framing_test
 
 import (
 	"encoding/hex"
@@ -6,25 +6,25 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/wire"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 )
 
 func TestEveryFieldOfAFrameIsEncodedAndDecoded(t *testing.T) {
 	for _, example := range frames() {
-		if k := example.Type(); k == wire.TypeDo || k == wire.TypeHeader {
+		if k := example.Type(); k == framing.TypeDo || k == framing.TypeHeader {
 			continue // package trace encodes their contents, and tests that
 		}
 		v := reflect.New(reflect.TypeOf(example)).Elem()
 		v.Set(reflect.ValueOf(example))
 		testenv.ChangeEachField(v, v.Type().String(), func(path string) {
-			if path == "wire.Hello.Major" {
+			if path == "framing.Hello.Major" {
 				return // the rest of another major version's Hello is not decoded
 			}
-			want := v.Interface().(wire.Body)
-			_, got, err := wire.Decode(wire.Append(nil, 1, want))
+			want := v.Interface().(framing.Body)
+			_, got, err := framing.Decode(framing.Append(nil, 1, want))
 			if err != nil || !reflect.DeepEqual(got, want) {
-				t.Errorf("%s is lost on the wire (%v): append it in server/wire/form.go, and read it "+
-					"in Decode in server/wire/frame.go", path, err)
+				t.Errorf("%s is lost on the wire (%v): append it in internal/traces/framing/form.go, and read it "+
+					"in Decode in internal/traces/framing/frame.go", path, err)
 			}
 		})
 	}
@@ -52,14 +52,14 @@ func TestFramesOfEarlierReleasesAreDecoded(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		stream, body, err := wire.Decode(frame)
+		stream, body, err := framing.Decode(frame)
 		if err != nil {
 			t.Errorf("the frame %s of release 0.6 is rejected: %v. In server/wire, read a new field only "+
 				"if the frame has bytes left", text, err)
 			continue
 		}
-		if again := hex.EncodeToString(wire.Append(nil, stream, body)); again != text {
-			t.Errorf("the frame %s of release 0.6 is now encoded as %s. In server/wire/form.go, put a "+
+		if again := hex.EncodeToString(framing.Append(nil, stream, body)); again != text {
+			t.Errorf("the frame %s of release 0.6 is now encoded as %s. In internal/traces/framing/form.go, put a "+
 				"new field last, and omit it if it is zero", text, again)
 		}
 	}

@@ -1,9 +1,9 @@
-// Package wire carries events to a viewer and commands back, through a Worker's messages or a
+// Package framing carries events to a viewer and commands back, through a Worker's messages or a
 // websocket. Both carry the same frames: a type (a byte), the number of a stream (uvarint), and
 // what the type says. A stream is one source; a branch of it is another stream.
 //
 // Remote is the viewer's end, a trace.Source made of frames. Session is the other end.
-package wire
+package framing
 
 import (
 	"encoding/binary"

@@ -1,12 +1,12 @@
-package wire_test
+package framing_test
 
 import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func id(node raft.NodeID, boot uint32, n uint64) trace.EventID {
@@ -22,7 +22,7 @@ func inferred(i trace.EventID) trace.Event {
 }
 
 func TestAPlaceKnowsWhatWasSeen(t *testing.T) {
-	var p wire.Place
+	var p framing.Place
 	for _, ev := range []trace.Event{caption(id(2, 1, 5), 10), caption(id(1, 3, 7), 20),
 		caption(id(1, 2, 90), 20), inferred(id(2, 1, 9)), caption(id(1, 3, 6), 15),
 		{ID: id(99, 1, 1), At: 17, Body: trace.KeyFrame{State: &trace.State{Nodes: []trace.NodeState{
@@ -50,7 +50,7 @@ func TestAPlaceKnowsWhatWasSeen(t *testing.T) {
 }
 
 func TestAPlaceDoesNotGrowForEver(t *testing.T) {
-	var p wire.Place
+	var p framing.Place
 	for i := range 5000 {
 		ev := caption(id(raft.NodeID(i+1), 1, 1), 0)
 		p.Take(&ev)
@@ -60,8 +60,8 @@ func TestAPlaceDoesNotGrowForEver(t *testing.T) {
 	if len(p.Seen) > 1024 || len(p.Made) > 256 {
 		t.Errorf("it holds %d and %d events", len(p.Seen), len(p.Made))
 	}
-	h := wire.Hello{Major: trace.Major, Seen: p.Seen, Made: p.Made}
-	if n := len(wire.Append(nil, 0, h)); n > wire.MaxHello {
+	h := framing.Hello{Major: trace.Major, Seen: p.Seen, Made: p.Made}
+	if n := len(framing.Append(nil, 0, h)); n > framing.MaxHello {
 		t.Errorf("a hello has %d bytes", n)
 	}
 }
@@ -69,16 +69,16 @@ func TestAPlaceDoesNotGrowForEver(t *testing.T) {
 // TestARunningSourceGoesOnAtItsSecondHello: frames that are not read yet count as well, times stay
 // on the first header's clock, and none goes back.
 func TestARunningSourceGoesOnAtItsSecondHello(t *testing.T) {
-	var up []wire.Body
-	r := wire.NewRemote(1, func(b []byte) {
-		_, body, err := wire.Decode(b)
+	var up []framing.Body
+	r := framing.NewRemote(1, func(b []byte) {
+		_, body, err := framing.Decode(b)
 		if err != nil {
 			t.Fatal(err)
 		}
 		up = append(up, body)
 	})
-	feed := func(b wire.Body) {
-		if err := r.Feed(wire.Append(nil, 1, b)); err != nil {
+	feed := func(b framing.Body) {
+		if err := r.Feed(framing.Append(nil, 1, b)); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -88,28 +88,28 @@ func TestARunningSourceGoesOnAtItsSecondHello(t *testing.T) {
 		for i := range evs {
 			b = e.Append(b, &evs[i])
 		}
-		feed(wire.Events{Reached: reached, N: uint64(len(evs)), Bytes: b})
+		feed(framing.Events{Reached: reached, N: uint64(len(evs)), Bytes: b})
 	}
 	r.Hello("token")
-	if h := up[0].(wire.Hello); len(h.Seen) != 0 || h.Token != "token" {
+	if h := up[0].(framing.Hello); len(h.Seen) != 0 || h.Token != "token" {
 		t.Errorf("it begins with %+v", h)
 	}
 	head := trace.Header{Major: trace.Major, Clock: trace.Running, Epoch: 1_000_000}
-	feed(wire.Header{Header: head})
+	feed(framing.Header{Header: head})
 	events(120, caption(id(1, 1, 1), 100), caption(id(1, 1, 2), 110))
 	if got, _, _ := r.Next(0, make([]trace.Event, 0, 1)); len(got) != 1 {
 		t.Fatalf("%d events come", len(got))
 	}
 	events(150, caption(id(2, 1, 4), 140))
-	feed(wire.End{Why: "the server is shutting down"})
+	feed(framing.End{Why: "the server is shutting down"})
 	r.Hello("token")
-	h := up[len(up)-1].(wire.Hello)
+	h := up[len(up)-1].(framing.Hello)
 	if h.Since != 150 || h.Epoch != 1_000_000 || r.Ended() != "" ||
 		!slices.Equal(h.Seen, []trace.EventID{id(1, 1, 2), id(2, 1, 4)}) {
 		t.Errorf("it goes on with %+v", h)
 	}
 	head.Epoch, head.Title = 1_000_100, "another"
-	feed(wire.Header{Header: head})
+	feed(framing.Header{Header: head})
 	state := &trace.State{At: 70, Nodes: []trace.NodeState{{ID: 1, Since: 60, Deadline: 90}}}
 	events(75, caption(id(2, 1, 5), 40), trace.Event{ID: id(99, 1, 1), At: 70,
 		Body: trace.KeyFrame{State: state}})
@@ -132,27 +132,27 @@ func TestARunningSourceGoesOnAtItsSecondHello(t *testing.T) {
 
 func TestAfterDamageARunningSourceAsksAgain(t *testing.T) {
 	var last []byte
-	r := wire.NewRemote(1, func(b []byte) { last = append([]byte(nil), b...) })
-	feed := func(b wire.Body) {
-		if err := r.Feed(wire.Append(nil, 1, b)); err != nil {
+	r := framing.NewRemote(1, func(b []byte) { last = append([]byte(nil), b...) })
+	feed := func(b framing.Body) {
+		if err := r.Feed(framing.Append(nil, 1, b)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	feed(wire.Header{Header: trace.Header{Major: trace.Major, Clock: trace.Running}})
+	feed(framing.Header{Header: trace.Header{Major: trace.Major, Clock: trace.Running}})
 	var e trace.Encoder
 	ev := caption(id(1, 1, 1), 5)
-	feed(wire.Events{Reached: 5, N: 2, Bytes: append(e.Append(nil, &ev), 9, 9)})
+	feed(framing.Events{Reached: 5, N: 2, Bytes: append(e.Append(nil, &ev), 9, 9)})
 	if _, _, err := r.Next(0, make([]trace.Event, 0, 10)); err == nil {
 		t.Fatal("nobody says that a frame is damaged")
 	}
 	r.Hello("")
-	_, b, _ := wire.Decode(last)
-	if h := b.(wire.Hello); !slices.Equal(h.Seen, []trace.EventID{id(1, 1, 1)}) {
+	_, b, _ := framing.Decode(last)
+	if h := b.(framing.Hello); !slices.Equal(h.Seen, []trace.EventID{id(1, 1, 1)}) {
 		t.Errorf("it asks again with %+v", h)
 	}
 	e.Reset()
 	ev = caption(id(1, 1, 2), 6)
-	feed(wire.Events{Reached: 6, N: 1, Bytes: e.Append(nil, &ev)})
+	feed(framing.Events{Reached: 6, N: 1, Bytes: e.Append(nil, &ev)})
 	if got, _, err := r.Next(0, make([]trace.Event, 0, 10)); err != nil || len(got) != 1 {
 		t.Errorf("%d events come then, %v", len(got), err)
 	}

@@ -1,4 +1,4 @@
-package wire_test
+package framing_test
 
 import (
 	"strings"
@@ -8,17 +8,17 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // streamItems is every kind of event, receipts with and without their message.
-func streamItems() []wire.StreamItem {
-	var items []wire.StreamItem
+func streamItems() []framing.StreamItem {
+	var items []framing.StreamItem
 	bodies := tracetest.Bodies()
 	for _, ev := range tracetest.Events() {
-		it := wire.StreamItem{Event: ev}
+		it := framing.StreamItem{Event: ev}
 		if d, ok := ev.Body.(trace.Delivered); ok && d.Copy == 0 {
 			m, bytes := trace.Cut(tracetest.Message(bodies[2]))
 			it.Received, it.Bytes = &m, bytes
@@ -29,8 +29,8 @@ func streamItems() []wire.StreamItem {
 }
 
 // streamFrames encodes items, some to a frame.
-func streamFrames(items []wire.StreamItem, each int) [][]byte {
-	var e wire.StreamEncoder
+func streamFrames(items []framing.StreamItem, each int) [][]byte {
+	var e framing.StreamEncoder
 	var frames [][]byte
 	for len(items) > 0 {
 		n := min(each, len(items))
@@ -38,7 +38,7 @@ func streamFrames(items []wire.StreamItem, each int) [][]byte {
 		for i := range items[:n] {
 			f = e.Append(f, &items[i])
 		}
-		wire.SetStreamClock(f, raft.Time(1_700_000_000_000_000+len(frames)))
+		framing.SetStreamClock(f, raft.Time(1_700_000_000_000_000+len(frames)))
 		frames, items = append(frames, f), items[n:]
 	}
 	return frames
@@ -46,8 +46,8 @@ func streamFrames(items []wire.StreamItem, each int) [][]byte {
 
 func TestStreamItemsComeBackAsTheyWere(t *testing.T) {
 	want := streamItems()
-	var got []wire.StreamItem
-	var d wire.StreamDecoder
+	var got []framing.StreamItem
+	var d framing.StreamDecoder
 	for i, f := range streamFrames(want, 3) {
 		var clock raft.Time
 		var err error
@@ -67,7 +67,7 @@ func TestDamagedStreamFramesAreRefusedWithoutPanic(t *testing.T) {
 	testenv.Slow(t)
 	frames := streamFrames(streamItems(), 1000)
 	for cut := range len(frames[0]) {
-		var d wire.StreamDecoder
+		var d framing.StreamDecoder
 		_, items, err := d.Decode(frames[0][:cut], nil)
 		if err == nil && len(items) == len(streamItems()) {
 			t.Fatalf("a frame cut at %d of %d bytes gave all its items", cut, len(frames[0]))
@@ -76,14 +76,14 @@ func TestDamagedStreamFramesAreRefusedWithoutPanic(t *testing.T) {
 	for i := range frames[0] {
 		b := append([]byte(nil), frames[0]...)
 		b[i] ^= 0x55
-		var d wire.StreamDecoder
+		var d framing.StreamDecoder
 		_, _, _ = d.Decode(b, nil) // an error or other events, but no panic
 	}
 }
 
 func TestLongStreamFrameIsRefused(t *testing.T) {
-	var d wire.StreamDecoder
-	_, _, err := d.Decode(make([]byte, wire.MaxStream+1), nil)
+	var d framing.StreamDecoder
+	_, _, err := d.Decode(make([]byte, framing.MaxStream+1), nil)
 	if err == nil || !strings.Contains(err.Error(), "over the") {
 		t.Errorf("got %v", err)
 	}

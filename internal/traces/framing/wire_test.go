@@ -1,4 +1,4 @@
-package wire_test
+package framing_test
 
 import (
 	"bytes"
@@ -14,31 +14,31 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // frames is one example of every body.
-func frames() []wire.Body {
-	return []wire.Body{
-		wire.Hello{Major: trace.Major, Minor: 3, Token: "secret", Credit: 1 << 20, Since: 5,
+func frames() []framing.Body {
+	return []framing.Body{
+		framing.Hello{Major: trace.Major, Minor: 3, Token: "secret", Credit: 1 << 20, Since: 5,
 			Seen:  []trace.EventID{{Node: 1, Boot: 2, N: 3}, {Node: 2, Boot: 1, N: 9}},
 			Epoch: 7, Made: []trace.EventID{{Node: 2, Boot: 1, N: 11}}},
-		wire.Open{URI: "sim:?nodes=5"}, wire.Advance{Until: -7, Max: 9},
-		wire.Credit{Bytes: 1 << 40},
-		wire.Do{Command: tracetest.Command()},
-		wire.Fork{New: 3, At: trace.Position{Events: 8, At: 9}},
-		wire.Link{At: trace.Position{Events: 8, At: 9}}, wire.Close{},
-		wire.Header{Header: tracetest.Header()},
-		wire.Events{First: 1, Reached: 2, Hash: 1 << 63, N: 4, Bytes: []byte{5, 6}},
-		wire.Forked{New: 3, Why: "no"}, wire.Linked{Link: "l", Why: "w"}, wire.End{Why: "over"},
+		framing.Open{URI: "sim:?nodes=5"}, framing.Advance{Until: -7, Max: 9},
+		framing.Credit{Bytes: 1 << 40},
+		framing.Do{Command: tracetest.Command()},
+		framing.Fork{New: 3, At: trace.Position{Events: 8, At: 9}},
+		framing.Link{At: trace.Position{Events: 8, At: 9}}, framing.Close{},
+		framing.Header{Header: tracetest.Header()},
+		framing.Events{First: 1, Reached: 2, Hash: 1 << 63, N: 4, Bytes: []byte{5, 6}},
+		framing.Forked{New: 3, Why: "no"}, framing.Linked{Link: "l", Why: "w"}, framing.End{Why: "over"},
 	}
 }
 
 func TestEveryFrameComesBackAsItWas(t *testing.T) {
 	for _, want := range frames() {
-		stream, got, err := wire.Decode(wire.Append(nil, 300, want))
+		stream, got, err := framing.Decode(framing.Append(nil, 300, want))
 		if diff := cmp.Diff(want, got); err != nil || stream != 300 || diff != "" {
 			t.Errorf("stream %d, %v (-want +got)\n%s", stream, err, diff)
 		}
@@ -47,31 +47,31 @@ func TestEveryFrameComesBackAsItWas(t *testing.T) {
 
 func TestACutFrameIsAnErrorThatNamesIt(t *testing.T) {
 	for _, b := range frames() {
-		whole := wire.Append(nil, 1, b)
-		if _, ok := b.(wire.Events); ok {
+		whole := framing.Append(nil, 1, b)
+		if _, ok := b.(framing.Events); ok {
 			whole = whole[:len(whole)-2] // its bytes have no length of their own
 		}
 		for n := range whole {
-			_, got, err := wire.Decode(whole[:n])
+			_, got, err := framing.Decode(whole[:n])
 			// A command and a header may leave out what is zero at their ends.
-			_, isDo := got.(wire.Do)
-			_, isHeader := got.(wire.Header)
+			_, isDo := got.(framing.Do)
+			_, isHeader := got.(framing.Header)
 			if err == nil && !isDo && !isHeader {
 				t.Errorf("%T cut to %d of %d bytes became %v", b, n, len(whole), got)
 			}
 		}
 	}
-	_, _, err := wire.Decode(append([]byte{byte(wire.TypeOpen), 1}, 200))
+	_, _, err := framing.Decode(append([]byte{byte(framing.TypeOpen), 1}, 200))
 	if err == nil || err.Error() != "wire: a frame of type 2 at byte 2: a number is truncated" {
 		t.Errorf("got %v", err)
 	}
 }
 
 func TestFramesThatAreTooLongAreRefused(t *testing.T) {
-	up := wire.Append(nil, 1, wire.Open{URI: strings.Repeat("x", wire.MaxUp)})
-	down := wire.Append(nil, 1, wire.End{Why: strings.Repeat("x", wire.MaxDown)})
+	up := framing.Append(nil, 1, framing.Open{URI: strings.Repeat("x", framing.MaxUp)})
+	down := framing.Append(nil, 1, framing.End{Why: strings.Repeat("x", framing.MaxDown)})
 	for _, b := range [][]byte{up, down} {
-		if _, _, err := wire.Decode(b); err == nil || !strings.Contains(err.Error(), "allowed") {
+		if _, _, err := framing.Decode(b); err == nil || !strings.Contains(err.Error(), "allowed") {
 			t.Errorf("got %v", err)
 		}
 	}
@@ -145,8 +145,8 @@ func (s *source) Fork(at trace.Position) (trace.Source, error) {
 // pair is a Remote and a Session with queues between them.
 type pair struct {
 	t       testing.TB
-	remote  *wire.Remote
-	session *wire.Session
+	remote  *framing.Remote
+	session *framing.Session
 	up      [][]byte
 	down    [][]byte
 	credit  int // what the viewer has granted and the session not used
@@ -159,8 +159,8 @@ type pair struct {
 
 func newPair(t testing.TB, src trace.Source) *pair {
 	p := &pair{t: t}
-	p.remote = wire.NewRemote(1, func(b []byte) { p.up = append(p.up, b) })
-	p.session = wire.NewSession(func(uri string) (trace.Source, error) {
+	p.remote = framing.NewRemote(1, func(b []byte) { p.up = append(p.up, b) })
+	p.session = framing.NewSession(func(uri string) (trace.Source, error) {
 		if src == nil {
 			return nil, fmt.Errorf("there is no %s", uri)
 		}
@@ -179,12 +179,12 @@ func (p *pair) carry(most int) {
 		for len(p.up) > 0 {
 			b := p.up[0]
 			p.up = p.up[1:]
-			switch _, body, _ := wire.Decode(b); body := body.(type) {
-			case wire.Hello:
+			switch _, body, _ := framing.Decode(b); body := body.(type) {
+			case framing.Hello:
 				p.credit = int(body.Credit)
-			case wire.Credit:
+			case framing.Credit:
 				p.credit += int(body.Bytes)
-			case wire.Advance:
+			case framing.Advance:
 				p.allowed = body.Max
 			}
 			if err := p.session.Handle(b); err != nil {
@@ -193,7 +193,7 @@ func (p *pair) carry(most int) {
 		}
 		more := p.session.Pump(most)
 		for _, b := range p.down {
-			if b[0] == byte(wire.TypeEvents) {
+			if b[0] == byte(framing.TypeEvents) {
 				if p.credit -= len(b); p.credit < 0 {
 					p.t.Fatalf("the session sent %d bytes more than it was allowed", -p.credit)
 				}
@@ -216,11 +216,11 @@ func (p *pair) check(frame []byte) {
 	if !p.strict {
 		return
 	}
-	_, b, err := wire.Decode(frame)
+	_, b, err := framing.Decode(frame)
 	if err != nil {
 		p.t.Fatal(err)
 	}
-	e := b.(wire.Events)
+	e := b.(framing.Events)
 	if p.allowed -= e.N; p.allowed > 1<<40 {
 		p.t.Fatal("more events came than were asked for")
 	}
@@ -380,7 +380,7 @@ func TestARunningSourceIsDrainedWithoutBeingAsked(t *testing.T) {
 	}
 	same(t, src.events, all)
 	for _, b := range p.up {
-		if b[0] == byte(wire.TypeAdvance) {
+		if b[0] == byte(framing.TypeAdvance) {
 			t.Error("a running source was asked to advance")
 		}
 	}
@@ -424,7 +424,7 @@ func TestABranchIsAStreamOfItsOwn(t *testing.T) {
 	p.remote.AskFork(2, trace.Position{At: 300})
 	p.remote.AskFork(3, trace.Position{At: 1 << 40})
 	p.remote.AskLink(trace.Position{At: 300})
-	branch := wire.NewRemote(2, func(b []byte) { p.up = append(p.up, b) })
+	branch := framing.NewRemote(2, func(b []byte) { p.up = append(p.up, b) })
 	for _, b := range p.up {
 		if err := p.session.Handle(b); err != nil {
 			t.Fatal(err)
@@ -438,8 +438,8 @@ func TestABranchIsAStreamOfItsOwn(t *testing.T) {
 	if !branch.Ready() {
 		t.Error("the branch's header has not come")
 	}
-	want := []wire.Body{wire.Forked{New: 2}, wire.Forked{New: 3, Why: "that has not happened yet"},
-		wire.Linked{Why: "this source cannot be shared as a link"}}
+	want := []framing.Body{framing.Forked{New: 2}, framing.Forked{New: 3, Why: "that has not happened yet"},
+		framing.Linked{Why: "this source cannot be shared as a link"}}
 	for _, w := range want {
 		if got, ok := p.remote.Answer(); !ok || got != w {
 			t.Errorf("got %v, want %v", got, w)
@@ -450,16 +450,16 @@ func TestABranchIsAStreamOfItsOwn(t *testing.T) {
 func TestWithoutCreditNothingIsSent(t *testing.T) {
 	var down [][]byte
 	src := newSource(trace.Driven, 3000)
-	s := wire.NewSession(func(string) (trace.Source, error) { return src, nil },
+	s := framing.NewSession(func(string) (trace.Source, error) { return src, nil },
 		func(b []byte) { down = append(down, b) })
-	send := func(b wire.Body) {
-		if err := s.Handle(wire.Append(nil, 1, b)); err != nil {
+	send := func(b framing.Body) {
+		if err := s.Handle(framing.Append(nil, 1, b)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	send(wire.Hello{Major: trace.Major})
-	send(wire.Open{URI: "x"})
-	send(wire.Advance{Until: 1 << 40, Max: 2000})
+	send(framing.Hello{Major: trace.Major})
+	send(framing.Open{URI: "x"})
+	send(framing.Advance{Until: 1 << 40, Max: 2000})
 	for range 10 {
 		if s.Pump(100) {
 			t.Fatal("it says that it can go on")
@@ -468,7 +468,7 @@ func TestWithoutCreditNothingIsSent(t *testing.T) {
 	if len(down) != 1 {
 		t.Fatalf("%d frames were sent", len(down))
 	}
-	send(wire.Credit{Bytes: 10_000})
+	send(framing.Credit{Bytes: 10_000})
 	for s.Pump(100) {
 	}
 	if len(down) < 2 {
@@ -477,19 +477,19 @@ func TestWithoutCreditNothingIsSent(t *testing.T) {
 }
 
 func TestAViewerThatDoesNotLookLosesTheOldest(t *testing.T) {
-	r := wire.NewRemote(1, func([]byte) {})
-	feed := func(b wire.Body) {
-		if err := r.Feed(wire.Append(nil, 1, b)); err != nil {
+	r := framing.NewRemote(1, func([]byte) {})
+	feed := func(b framing.Body) {
+		if err := r.Feed(framing.Append(nil, 1, b)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	feed(wire.Header{Header: trace.Header{Major: trace.Major, Clock: trace.Running}})
+	feed(framing.Header{Header: trace.Header{Major: trace.Major, Clock: trace.Running}})
 	text := strings.Repeat("x", 1<<20)
 	for i := range 50 {
 		var e trace.Encoder
 		ev := trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: uint64(i) + 1}, At: raft.Time(i),
 			Body: trace.Caption{Text: text}}
-		feed(wire.Events{Reached: raft.Time(i), N: 1, Bytes: e.Append(nil, &ev)})
+		feed(framing.Events{Reached: raft.Time(i), N: 1, Bytes: e.Append(nil, &ev)})
 	}
 	got, reached, err := r.Next(0, make([]trace.Event, 0, 100))
 	if err != nil || reached != 49 {
@@ -506,7 +506,7 @@ func TestAViewerThatDoesNotLookLosesTheOldest(t *testing.T) {
 
 func TestADamagedFrameOfEventsEndsTheSource(t *testing.T) {
 	p := newPair(t, newSource(trace.Driven, 30))
-	p.remote.Feed(wire.Append(nil, 1, wire.Events{Reached: 9, N: 1, Bytes: []byte{9, 9}}))
+	p.remote.Feed(framing.Append(nil, 1, framing.Events{Reached: 9, N: 1, Bytes: []byte{9, 9}}))
 	p.remote.Next(100, make([]trace.Event, 0, 100))
 	if _, _, err := p.remote.Next(100, nil); err == nil || p.remote.Ended() == "" {
 		t.Errorf("got %v, %q", err, p.remote.Ended())
@@ -514,22 +514,22 @@ func TestADamagedFrameOfEventsEndsTheSource(t *testing.T) {
 }
 
 func TestMalformedFramesEndTheSession(t *testing.T) {
-	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major})
-	open := wire.Append(nil, 1, wire.Open{})
+	hello := framing.Append(nil, 0, framing.Hello{Major: trace.Major})
+	open := framing.Append(nil, 1, framing.Open{})
 	for _, c := range []struct {
 		name   string
 		frames [][]byte
 	}{
 		{"empty", [][]byte{{}}},
-		{"no hello", [][]byte{wire.Append(nil, 1, wire.Open{})}},
-		{"another major", [][]byte{wire.Append(nil, 0, wire.Hello{Major: 9})}},
-		{"cut", [][]byte{hello, {byte(wire.TypeAdvance), 1}}},
-		{"stream 0", [][]byte{hello, wire.Append(nil, 0, wire.Open{})}},
+		{"no hello", [][]byte{framing.Append(nil, 1, framing.Open{})}},
+		{"another major", [][]byte{framing.Append(nil, 0, framing.Hello{Major: 9})}},
+		{"cut", [][]byte{hello, {byte(framing.TypeAdvance), 1}}},
+		{"stream 0", [][]byte{hello, framing.Append(nil, 0, framing.Open{})}},
 		{"open twice", [][]byte{hello, open, open}},
-		{"wrong way", [][]byte{hello, open, wire.Append(nil, 1, wire.End{})}},
+		{"wrong way", [][]byte{hello, open, framing.Append(nil, 1, framing.End{})}},
 	} {
 		var last []byte
-		s := wire.NewSession(func(string) (trace.Source, error) {
+		s := framing.NewSession(func(string) (trace.Source, error) {
 			return newSource(trace.Driven, 3), nil
 		}, func(b []byte) { last = b })
 		var err error
@@ -539,8 +539,8 @@ func TestMalformedFramesEndTheSession(t *testing.T) {
 			}
 			err = s.Handle(b)
 		}
-		_, b, _ := wire.Decode(last)
-		if end, ok := b.(wire.End); err == nil || !ok || end.Why != err.Error() {
+		_, b, _ := framing.Decode(last)
+		if end, ok := b.(framing.End); err == nil || !ok || end.Why != err.Error() {
 			t.Errorf("%s: error %v, last frame %v", c.name, err, b)
 		}
 	}
@@ -577,8 +577,8 @@ func TestClosingClosesTheSource(t *testing.T) {
 
 func TestAnEventThatIsTooLargeIsMissedAndNotSent(t *testing.T) {
 	src := newSource(trace.Driven, 10)
-	src.events[4].Body = trace.Caption{Text: strings.Repeat("x", wire.MaxDown)}
-	src.events[6].Body = trace.Caption{Text: strings.Repeat("x", wire.MaxDown-1000)}
+	src.events[4].Body = trace.Caption{Text: strings.Repeat("x", framing.MaxDown)}
+	src.events[6].Body = trace.Caption{Text: strings.Repeat("x", framing.MaxDown-1000)}
 	got := newPair(t, src).drain(1000, src.events[9].At, 100, 100)
 	want := slices.Clone(src.events)
 	want[4].Body, want[4].Cause, want[4].How = got[4].Body, trace.EventID{}, trace.Exact
@@ -590,27 +590,27 @@ func TestAnEventThatIsTooLargeIsMissedAndNotSent(t *testing.T) {
 
 func FuzzFrame(f *testing.F) {
 	for _, b := range frames() {
-		f.Add(wire.Append(nil, 1, b))
+		f.Add(framing.Append(nil, 1, b))
 	}
 	f.Fuzz(func(t *testing.T, b []byte) {
-		stream, body, err := wire.Decode(b)
+		stream, body, err := framing.Decode(b)
 		if err == nil {
-			again := wire.Append(nil, stream, body)
-			if _, twice, err := wire.Decode(again); err != nil || !reflect.DeepEqual(body, twice) {
+			again := framing.Append(nil, stream, body)
+			if _, twice, err := framing.Decode(again); err != nil || !reflect.DeepEqual(body, twice) {
 				t.Errorf("%v became %v, %v", body, twice, err)
 			}
 		}
 		src := newSource(trace.Driven, 30)
-		s := wire.NewSession(func(string) (trace.Source, error) { return src, nil },
+		s := framing.NewSession(func(string) (trace.Source, error) { return src, nil },
 			func([]byte) {})
-		s.Handle(wire.Append(nil, 0, wire.Hello{Major: trace.Major, Credit: 1 << 20}))
-		s.Handle(wire.Append(nil, 1, wire.Open{}))
+		s.Handle(framing.Append(nil, 0, framing.Hello{Major: trace.Major, Credit: 1 << 20}))
+		s.Handle(framing.Append(nil, 1, framing.Open{}))
 		s.Handle(b)
 		for range 20 {
 			s.Pump(100)
 		}
-		r := wire.NewRemote(1, func([]byte) {})
-		r.Feed(wire.Append(nil, 1, wire.Header{Header: src.header}))
+		r := framing.NewRemote(1, func([]byte) {})
+		r.Feed(framing.Append(nil, 1, framing.Header{Header: src.header}))
 		r.Feed(b)
 		for range 20 {
 			r.Next(100, make([]trace.Event, 0, 10))

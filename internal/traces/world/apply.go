@@ -182,7 +182,7 @@ func missed(s *trace.State, who raft.NodeID, count uint64) {
 		return // the state is shown until the next one is told
 	}
 	s.Missed += count
-	if server(who) {
+	if IsServer(who) {
 		if n := nodeOf(s, who); n != nil {
 			n.Known = false
 		}
@@ -193,7 +193,7 @@ func missed(s *trace.State, who raft.NodeID, count uint64) {
 	}
 	keep := s.Flights[:0]
 	for _, f := range s.Flights {
-		if f.Fate != trace.Flying || server(who) && f.Message.From != who && f.Message.To != who {
+		if f.Fate != trace.Flying || IsServer(who) && f.Message.From != who && f.Message.To != who {
 			keep = append(keep, f)
 		}
 	}
@@ -207,7 +207,7 @@ func missed(s *trace.State, who raft.NodeID, count uint64) {
 // that client ends them.
 func forgetRequests(s *trace.State, who raft.NodeID) {
 	s.Requests = slices.DeleteFunc(s.Requests, func(r trace.Request) bool {
-		return r.Outcome == 0 && r.Client == 0 && r.Taken && (!server(who) || r.Node == who)
+		return r.Outcome == 0 && r.Client == 0 && r.Taken && (!IsServer(who) || r.Node == who)
 	})
 }
 
@@ -219,8 +219,8 @@ func odd(s *trace.State, n *trace.NodeState) {
 	}
 }
 
-// server reports whether an id is that of a server, and not of an outsider or nobody.
-func server(id raft.NodeID) bool { return id != 0 && id < raft.FirstOutsider }
+// IsServer reports whether an id is that of a server, and not of an outsider or nobody.
+func IsServer(id raft.NodeID) bool { return id != 0 && id < raft.FirstOutsider }
 
 // nodeOf finds a server, making an unknown one if the state has none of that id; nil for those who
 // are no servers.
@@ -228,7 +228,7 @@ func nodeOf(s *trace.State, id raft.NodeID) *trace.NodeState {
 	if i := int(id) - 1; i >= 0 && i < len(s.Nodes) && s.Nodes[i].ID == id {
 		return &s.Nodes[i] // ids mostly count from 1 without gaps
 	}
-	if !server(id) {
+	if !IsServer(id) {
 		return nil
 	}
 	i := sort.Search(len(s.Nodes), func(i int) bool { return s.Nodes[i].ID >= id })

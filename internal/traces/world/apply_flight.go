@@ -22,8 +22,8 @@ func sent(s *trace.State, ev *trace.Event, m *trace.Sent) {
 		SentAt: ev.At, Due: m.Due})
 }
 
-// findFlight gives the place of a flight; -1 for none. N tells flights apart best.
-func findFlight(s *trace.State, msg trace.EventID, cp uint32) int {
+// FindFlight gives the place of a flight; -1 for none. N tells flights apart best.
+func FindFlight(s *trace.State, msg trace.EventID, cp uint32) int {
 	for i := range s.Flights {
 		f := &s.Flights[i]
 		if f.Msg.N == msg.N && f.Copy == cp && f.Msg == msg && f.Fate == trace.Flying {
@@ -50,7 +50,7 @@ func removeFlight(s *trace.State, i int) {
 // delivered ends a flight well. Its way was seen, so it goes at once; but one that nobody planned,
 // as on a running cluster, is over before it can be seen, and stays to be shown.
 func delivered(s *trace.State, at raft.Time, d *trace.Delivered) {
-	i := findFlight(s, d.Msg, d.Copy)
+	i := FindFlight(s, d.Msg, d.Copy)
 	if i < 0 {
 		return
 	}
@@ -97,7 +97,7 @@ func chunkTaken(s *trace.State, m *raft.Message, r *raft.InstallSnapshotReply) {
 
 // dropped ends a flight badly; it stays for a second, so that its end can be seen.
 func dropped(s *trace.State, at raft.Time, d *trace.Dropped) {
-	if i := findFlight(s, d.Msg, d.Copy); i >= 0 {
+	if i := FindFlight(s, d.Msg, d.Copy); i >= 0 {
 		f := &s.Flights[i]
 		f.Fate, f.Why, f.FateAt = trace.Died, d.Why, at
 	}
@@ -118,7 +118,7 @@ func duplicated(s *trace.State, at raft.Time, d *trace.Duplicated) {
 }
 
 func rescheduled(s *trace.State, at raft.Time, r *trace.Rescheduled) {
-	if i := findFlight(s, r.Msg, r.Copy); i >= 0 {
+	if i := FindFlight(s, r.Msg, r.Copy); i >= 0 {
 		s.Flights[i].Replan(at, r.Due)
 	}
 }

@@ -22,7 +22,7 @@ func requested(s *trace.State, ev *trace.Event) {
 		if id.None() {
 			id = ev.ID // nothing has told of it before
 		} else {
-			r = findRequest(s, id)
+			r = FindRequest(s, id)
 		}
 		if r == nil {
 			r = addRequest(s, trace.Request{ID: id, Op: b.Op, Key: b.Key, Value: b.Value,
@@ -31,12 +31,12 @@ func requested(s *trace.State, ev *trace.Event) {
 		r.Node, r.Taken = ev.ID.Node, true
 	case trace.Answered:
 		// What the client knows stands: an answer that comes after it gave up changes nothing.
-		if r := findRequest(s, b.Request); r != nil && r.Outcome == 0 {
+		if r := FindRequest(s, b.Request); r != nil && r.Outcome == 0 {
 			r.Outcome, r.Why, r.Index, r.EndAt = known(b.Outcome), b.Why, b.Index, ev.At
 			r.Back = b.Due
 		}
 	case trace.Returned:
-		if r := findRequest(s, b.Request); r != nil {
+		if r := FindRequest(s, b.Request); r != nil {
 			r.Outcome, r.Why, r.EndAt = known(b.Outcome), b.Why, ev.At
 			if b.Index != 0 {
 				r.Index = b.Index
@@ -85,8 +85,8 @@ func dropEnded(s *trace.State) {
 	})
 }
 
-// findRequest looks at the newest first: most are answered soon.
-func findRequest(s *trace.State, id trace.EventID) *trace.Request {
+// FindRequest looks at the newest first: most are answered soon.
+func FindRequest(s *trace.State, id trace.EventID) *trace.Request {
 	for i := len(s.Requests) - 1; i >= 0; i-- {
 		if r := &s.Requests[i]; r.ID.N == id.N && r.ID == id {
 			return r
@@ -95,9 +95,9 @@ func findRequest(s *trace.State, id trace.EventID) *trace.Request {
 	return nil
 }
 
-// waitingAt gives the first request for an entry that a node has taken and not yet decided about:
+// WaitingAt gives the first request for an entry that a node has taken and not yet decided about:
 // the core takes proposals in the order of their coming.
-func waitingAt(s *trace.State, node raft.NodeID) *trace.Request {
+func WaitingAt(s *trace.State, node raft.NodeID) *trace.Request {
 	for i := range s.Requests {
 		r := &s.Requests[i]
 		if r.Node == node && r.Taken && r.Index == 0 && r.Outcome == 0 && proposes(r.Op) {
@@ -118,7 +118,7 @@ func placed(s *trace.State, node raft.NodeID, note *raft.Note) {
 		return
 	}
 	for i := range note.To - note.From + 1 {
-		r := waitingAt(s, node)
+		r := WaitingAt(s, node)
 		if r == nil {
 			return
 		}
@@ -128,7 +128,7 @@ func placed(s *trace.State, node raft.NodeID, note *raft.Note) {
 
 // notPlaced ends a request that the core did not take; the answer that follows says the same.
 func notPlaced(s *trace.State, node raft.NodeID, at raft.Time, why raft.Reason) {
-	if r := waitingAt(s, node); r != nil {
+	if r := WaitingAt(s, node); r != nil {
 		r.Outcome, r.Why, r.EndAt = raft.OutcomeRefused, why, at
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
@@ -340,7 +341,7 @@ func TestSnapshotTransfer(t *testing.T) {
 			Digest: 3, Pos: 70, Size: 40})
 		if n := st.s.Node(3); n.Log.Base != ref.Mark || n.Log.Last().Index != last ||
 			n.Incoming.Size != 0 || n.Snapshot.Size != 40 {
-			t.Errorf("keeps %v: S3's log is %s, its snapshot %+v", keeps, world.LogText(&n.Log),
+			t.Errorf("keeps %v: S3's log is %s, its snapshot %+v", keeps, eventtext.LogText(&n.Log),
 				n.Snapshot)
 		}
 	}
@@ -408,9 +409,9 @@ func TestAnythingGoes(t *testing.T) {
 			before := s.Clone()
 			world.Apply(&s, &b, &ev)
 			for _, st := range []*trace.State{nil, before, &s} {
-				world.Sentence(&ev, st)
-				world.IconIn(&ev, st)
-				world.LineIn(&ev, st)
+				eventtext.Sentence(&ev, st)
+				eventtext.IconIn(&ev, st)
+				eventtext.LineIn(&ev, st)
 			}
 			worldtest.Why(&s)
 			worldtest.Explain(&s, questions[rnd.IntN(4)], rnd.Uint64N(4))

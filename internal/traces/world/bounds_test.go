@@ -5,10 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -245,7 +245,7 @@ func TestDescribeTrouble(t *testing.T) {
 func TestCutTextOfTheSmallerSide(t *testing.T) {
 	links := cuts(true, [2]raft.NodeID{1, 3}, [2]raft.NodeID{3, 1}, [2]raft.NodeID{2, 3},
 		[2]raft.NodeID{3, 2})
-	if got, want := world.CutText(links), "S3 is cut off from S1 and S2"; got != want {
+	if got, want := eventtext.CutText(links), "S3 is cut off from S1 and S2"; got != want {
 		t.Errorf("it says %q, not %q", got, want)
 	}
 }
@@ -253,13 +253,13 @@ func TestCutTextOfTheSmallerSide(t *testing.T) {
 // Links that somebody named twice are not two sides.
 func TestCutTextOfOneDirectionTwice(t *testing.T) {
 	twice := cuts(true, [2]raft.NodeID{1, 2}, [2]raft.NodeID{1, 2})
-	if got, want := world.CutText(twice), "S1 is cut off from S2"; got != want {
+	if got, want := eventtext.CutText(twice), "S1 is cut off from S2"; got != want {
 		t.Errorf("it says %q, not %q", got, want)
 	}
 	for i := range twice {
 		twice[i].Link.Cut = false
 	}
-	if got, want := world.CutText(twice), "S1 is reconnected to S2"; got != want {
+	if got, want := eventtext.CutText(twice), "S1 is reconnected to S2"; got != want {
 		t.Errorf("it says %q, not %q", got, want)
 	}
 }

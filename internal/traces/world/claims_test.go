@@ -4,15 +4,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // describeNote returns the line of the event list for a decision of S1.
 func describeNote(s *trace.State, n raft.Note) string {
-	return world.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: n}}, s)
+	return eventtext.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: n}}, s)
 }
 
 func wantPart(t *testing.T, text, part string) {

@@ -90,7 +90,7 @@ func (t *Timeline) parents(from, to uint64, order bool) [][]int32 {
 				ps = append(ps, p)
 			}
 		}
-		if order && server(ev.ID.Node) {
+		if order && IsServer(ev.ID.Node) {
 			if p, ok := last[ev.ID.Node]; ok {
 				ps = append(ps, p)
 			}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -31,9 +32,9 @@ func FuzzFold(f *testing.F) {
 			world.Apply(&s, &bodies, &evs[i])
 			tl.Append(&evs[i])
 			for _, st := range []*trace.State{nil, before, &s} {
-				world.Sentence(&evs[i], st)
-				world.IconIn(&evs[i], st)
-				world.LineIn(&evs[i], st)
+				eventtext.Sentence(&evs[i], st)
+				eventtext.IconIn(&evs[i], st)
+				eventtext.LineIn(&evs[i], st)
 			}
 			worldtest.Sides(&s)
 		}

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -77,7 +77,7 @@ func TestAWaitShorterThanTheTimeoutIsNotReported(t *testing.T) {
 		st := of(3)
 		st.note(1, raft.Note{Kind: raft.NoteDeadlineSet, Left: 200 * ms})
 		note := raft.Note{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 1}
-		wantPart(t, world.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, At: st.s.At + waited,
+		wantPart(t, eventtext.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, At: st.s.At + waited,
 			Body: trace.Decided{Note: note}}, &st.s), want)
 	}
 }

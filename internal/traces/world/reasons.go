@@ -17,8 +17,8 @@ type link struct {
 
 // Reasons gives the ordinals of what the k-th event follows from, the latest first and so many at
 // most: on the way back along its causes, what each server decided as it sent a message, or what
-// else is told there.
-func (t *Timeline) Reasons(k uint64, most int) (reasons []uint64) {
+// else is told there. isTold selects the events that a reader gets a sentence about.
+func (t *Timeline) Reasons(k uint64, most int, isTold func(*trace.Event) bool) (reasons []uint64) {
 	from := max(t.First(), k-min(k, reasonsFar))
 	links := make([]link, 0, k+1-from)
 	r := reader{t: t}
@@ -27,7 +27,7 @@ func (t *Timeline) Reasons(k uint64, most int) (reasons []uint64) {
 		if ev == nil {
 			return nil
 		}
-		l := link{ev.ID, ev.Cause, ev.At, Icon(ev) != ""}
+		l := link{ev.ID, ev.Cause, ev.At, isTold(ev)}
 		if l.cause.None() { // some name it in their own way: an answer its request
 			ids := causes(ev)
 			l.cause = ids[len(ids)-1]

@@ -6,6 +6,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/tracetest"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -17,7 +18,7 @@ import (
 func told(st *story, who raft.NodeID, body trace.Body) string {
 	ev := trace.Event{ID: trace.EventID{Node: who, Boot: 1, N: 99}, At: 4991 * raft.Millisecond,
 		Body: body}
-	return strings.TrimSpace(world.LineIn(&ev, &st.s))
+	return strings.TrimSpace(eventtext.LineIn(&ev, &st.s))
 }
 
 func note(n raft.Note) trace.Body { return trace.Decided{Note: n} }
@@ -114,7 +115,7 @@ func TestSentences(t *testing.T) {
 			t.Errorf("of unknown servers it says\n%s\nnot\n%s", got, prefix+c.not)
 		}
 		ev := trace.Event{ID: trace.EventID{Node: c.who, Boot: 1, N: 9}, Body: c.body}
-		if got := strings.TrimSpace(world.Line(&ev)); c.not != "" && !strings.HasSuffix(got,
+		if got := strings.TrimSpace(eventtext.Line(&ev)); c.not != "" && !strings.HasSuffix(got,
 			c.not) {
 			t.Errorf("without a state it says\n%s\nnot\n%s", got, c.not)
 		}
@@ -125,9 +126,9 @@ func TestSentences(t *testing.T) {
 func TestEachKindOfEventIsTold(t *testing.T) {
 	for _, ev := range tracetest.Events() {
 		kind := ev.Body.Kind().String()
-		text, _ := world.Sentence(&ev, nil)
+		text, _ := eventtext.Sentence(&ev, nil)
 		if !strings.HasPrefix(kind, "event ") && strings.HasPrefix(text, "an event of a kind") {
-			t.Errorf("the event %s has no sentence: add one to internal/traces/world/sentence.go; got %q", kind, text)
+			t.Errorf("the event %s has no sentence: add one to internal/explain/eventtext/sentence.go; got %q", kind, text)
 		}
 	}
 }
@@ -180,21 +181,21 @@ func TestSubjects(t *testing.T) {
 // No event goes without words, and what happens all the time has no sign in the list.
 func TestEveryKindHasWords(t *testing.T) {
 	for _, ev := range tracetest.Events() {
-		if text, _ := world.Sentence(&ev, nil); text == "" || strings.Contains(text, "%!") {
+		if text, _ := eventtext.Sentence(&ev, nil); text == "" || strings.Contains(text, "%!") {
 			t.Errorf("%T is told as %q", ev.Body, text)
 		}
 	}
 	for _, k := range raft.NoteKinds() {
 		ev := trace.Event{Body: trace.Decided{Note: tracetest.Note(k)}}
-		text, _ := world.Sentence(&ev, nil)
+		text, _ := eventtext.Sentence(&ev, nil)
 		if text == "" || strings.Contains(text, "does not know (") || strings.Contains(text, "%!") {
-			t.Errorf("the note %v needs a sentence in internal/traces/world/sentence_note.go; got %q", k, text)
+			t.Errorf("the note %v needs a sentence in internal/explain/eventtext/sentence_note.go; got %q", k, text)
 		}
 	}
 	h, events := run(t, 2, 2*raft.Second)
 	tl, signs := world.NewTimeline(h), 0
 	for i := range events {
-		if world.IconIn(&events[i], tl.Edge()) != "" {
+		if eventtext.IconIn(&events[i], tl.Edge()) != "" {
 			signs++
 		}
 		tl.Append(&events[i])
@@ -224,7 +225,7 @@ func TestIcons(t *testing.T) {
 	}
 	for _, c := range cases {
 		ev := trace.Event{ID: trace.EventID{Node: c.who, Boot: 1, N: 9}, Body: c.body}
-		if with, not := world.IconIn(&ev, &st.s), world.Icon(&ev); with != c.with || not != c.not {
+		if with, not := eventtext.IconIn(&ev, &st.s), eventtext.Icon(&ev); with != c.with || not != c.not {
 			t.Errorf("%v %T: %q with the state, %q without, not %q and %q", c.who, c.body, with,
 				not, c.with, c.not)
 		}
@@ -255,7 +256,7 @@ func TestCutText(t *testing.T) {
 		{nil, ""},
 	}
 	for _, c := range cases {
-		if got := world.CutText(c.links); got != c.want {
+		if got := eventtext.CutText(c.links); got != c.want {
 			t.Errorf("it says %q, not %q", got, c.want)
 		}
 	}
@@ -395,7 +396,7 @@ func TestOnlyAServerWithADiskLosesIt(t *testing.T) {
 	for store, want := range map[string]string{"file": "loses its disk with all data",
 		"memory": "is down permanently and has lost its data, which was in memory"} {
 		s := trace.State{Nodes: []trace.NodeState{{ID: 1, Store: store}}}
-		if got, _ := world.Sentence(&ev, &s); got != want {
+		if got, _ := eventtext.Sentence(&ev, &s); got != want {
 			t.Errorf("with the %s store, the sentence is %q, want %q", store, got, want)
 		}
 	}

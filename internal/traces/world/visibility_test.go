@@ -5,8 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -157,8 +157,8 @@ func TestARemovedServerDoesNotCountAsNotVisible(t *testing.T) {
 func TestLosingSightOfAServerIsNoFault(t *testing.T) {
 	s := clusterOf(hiddenMember(member(raft.Follower, 2), ""))
 	ev := trace.Event{Body: trace.Silent{Node: 1}}
-	text, _ := world.Sentence(&ev, s)
-	if icon := world.IconIn(&ev, s); icon != "follower" ||
+	text, _ := eventtext.Sentence(&ev, s)
+	if icon := eventtext.IconIn(&ev, s); icon != "follower" ||
 		text != "is not visible from here: the connection fails" {
 		t.Errorf("the event has the icon %q and the text %q", icon, text)
 	}

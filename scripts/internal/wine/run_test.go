@@ -16,6 +16,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
@@ -75,8 +76,8 @@ func (c *cluster) act(kind trace.CommandKind, id raft.NodeID, done func(wire.Nod
 		c.t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxDown)
-	remote := wire.NewRemote(1, func(frame []byte) {
+	conn.SetReadLimit(framing.MaxDown)
+	remote := framing.NewRemote(1, func(frame []byte) {
 		_ = conn.Write(ctx, websocket.MessageBinary, frame) // the next read or the wait fails too
 	})
 	remote.Hello("")

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/internal/traces/linear"
 	"github.com/raftarium/raftarium/internal/traces/livelinear"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -74,7 +74,7 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 		}
 		f.take(&ev, c.Observe(&ev))
 		if ev.Body.Kind() == trace.KindNewHistory {
-			text, _ := world.Sentence(&ev, nil)
+			text, _ := eventtext.Sentence(&ev, nil)
 			fmt.Fprintf(out, "Event %d: %s.\n", f.events, trace.PlainText(text))
 		}
 		f.gaps = f.gaps || (linearly && c.Limits()&check.Gaps != 0)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -84,12 +85,12 @@ type eventLine struct {
 }
 
 func (e *eventPrinter) print(ev *trace.Event) error {
-	if !e.All && world.IconIn(ev, &e.state) == "" {
+	if !e.All && eventtext.IconIn(ev, &e.state) == "" {
 		return nil
 	}
 
-	line := eventLine{Server: world.Subject(ev), Kind: ev.Body.Kind().String()}
-	line.Text, line.Section = world.Sentence(ev, &e.state)
+	line := eventLine{Server: eventtext.Subject(ev), Kind: ev.Body.Kind().String()}
+	line.Text, line.Section = eventtext.Sentence(ev, &e.state)
 	if line.Text == "" {
 		return nil
 	}

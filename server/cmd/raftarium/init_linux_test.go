@@ -18,9 +18,9 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func mustCall(t *testing.T, args ...string) string {
@@ -211,7 +211,7 @@ func partitionThrough(t *testing.T, client string, groups [][]raft.NodeID) *limi
 		t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	page := wire.NewRemote(1, func(frame []byte) { _ = conn.Write(t.Context(), websocket.MessageBinary, frame) })
+	page := framing.NewRemote(1, func(frame []byte) { _ = conn.Write(t.Context(), websocket.MessageBinary, frame) })
 	page.Hello(address[2])
 	page.Open("")
 	_ = page.Do(trace.Command{ID: 1, Kind: trace.CommandPartition, Groups: groups})

@@ -23,10 +23,10 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig/tlstest"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // limited is a raftarium process with a limit of 128 open files.
@@ -317,8 +317,8 @@ func ownPageHeader(t *testing.T, addr, token string) trace.Header {
 		t.Fatal(err)
 	}
 	defer conn.CloseNow() //nolint:errcheck // nothing waits for the end
-	conn.SetReadLimit(wire.MaxDown)
-	remote := wire.NewRemote(1, func(b []byte) {
+	conn.SetReadLimit(framing.MaxDown)
+	remote := framing.NewRemote(1, func(b []byte) {
 		// a failed write also fails the next read
 		_ = conn.Write(t.Context(), websocket.MessageBinary, b)
 	})

@@ -10,8 +10,8 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const routeReadToken = "a-token-that-only-reads"
@@ -46,8 +46,8 @@ func remoteVisitor(t *testing.T, url, headerToken, helloToken string) *visitor {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.CloseNow() })
-	conn.SetReadLimit(wire.MaxDown)
-	v := &visitor{t: t, conn: conn, remote: wire.NewRemote(1, func(b []byte) {
+	conn.SetReadLimit(framing.MaxDown)
+	v := &visitor{t: t, conn: conn, remote: framing.NewRemote(1, func(b []byte) {
 		_ = conn.Write(t.Context(), websocket.MessageBinary, b) // the next read reports a failure
 	})}
 	v.remote.Hello(helloToken)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestRunEndsTheStreamsOfARevokedSecret(t *testing.T) {
@@ -39,8 +39,8 @@ func TestRunEndsTheStreamsOfARevokedSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer events.CloseNow()
-	events.SetReadLimit(wire.MaxDown)
-	remote := wire.NewRemote(1, func(frame []byte) {
+	events.SetReadLimit(framing.MaxDown)
+	remote := framing.NewRemote(1, func(frame []byte) {
 		_ = events.Write(ctx, websocket.MessageBinary, frame) // a failure also fails the next read
 	})
 	remote.Hello("")

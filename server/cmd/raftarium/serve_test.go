@@ -16,10 +16,10 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
 	"github.com/raftarium/raftarium/internal/testenv/ports"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // patience bounds every wait of these tests.
@@ -96,7 +96,7 @@ func (s *served) put(node int, key, value string) {
 type visitor struct {
 	t      *testing.T
 	conn   *websocket.Conn
-	remote *wire.Remote
+	remote *framing.Remote
 	state  trace.State
 	last   []trace.Event
 }
@@ -109,10 +109,10 @@ func (s *served) visit(node int) *visitor {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	s.t.Cleanup(func() { _ = conn.CloseNow() })
 	v := &visitor{t: s.t, conn: conn}
-	v.remote = wire.NewRemote(1, func(b []byte) {
+	v.remote = framing.NewRemote(1, func(b []byte) {
 		_ = conn.Write(context.Background(), websocket.MessageBinary, b) // reading will tell
 	})
 	v.remote.Hello("")

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/runs/sharelink"
 	"github.com/raftarium/raftarium/internal/simaddress"
@@ -244,8 +245,8 @@ func (r *simRun) to(until raft.Time) error {
 
 // take folds one event, judges it, prints it and records it.
 func (r *simRun) take(ev *trace.Event) error {
-	if r.lines != nil && world.IconIn(ev, r.state) != "" {
-		fmt.Fprintln(r.lines, ruleoff.Trim(r.bug, ev, world.LineIn(ev, r.state)))
+	if r.lines != nil && eventtext.IconIn(ev, r.state) != "" {
+		fmt.Fprintln(r.lines, ruleoff.Trim(r.bug, ev, eventtext.LineIn(ev, r.state)))
 	}
 	world.Apply(r.state, r.bodies, ev)
 	found := r.checker.Observe(ev)

@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -43,7 +44,7 @@ func (in *Input) line(k uint64) Line {
 }
 
 func (in *Input) causes(k uint64, limit int) (lines []Line) {
-	for _, cause := range in.Line.Reasons(k, limit) {
+	for _, cause := range in.Line.Reasons(k, limit, eventtext.HasIcon) {
 		lines = append(lines, in.line(cause))
 	}
 	return lines

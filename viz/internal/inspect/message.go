@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
-	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -214,7 +214,7 @@ func (h *handling) listOutcome(in *Input) {
 		}
 	}
 	if h.reply.found() {
-		text, _ := world.Sentence(&h.reply.Event, nil)
+		text, _ := eventtext.Sentence(&h.reply.Event, nil)
 		h.outcome = append(h.outcome, Line{Name: h.message.To.String(), Text: text})
 	}
 	switch {

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/momenttest"
@@ -31,8 +32,8 @@ func reportAt(line *world.Timeline, k uint64, s inspect.Selection) *inspect.Repo
 		Ordinal:    k,
 		Assessment: new(assessment.Assessor).Assess(assessment.Input{State: state, Header: line.Header()}),
 		Tell: func(_ uint64, ev *trace.Event) (name, text string) {
-			text, _ = world.Sentence(ev, nil)
-			return world.Subject(ev).String(), text
+			text, _ = eventtext.Sentence(ev, nil)
+			return eventtext.Subject(ev).String(), text
 		}})
 }
 

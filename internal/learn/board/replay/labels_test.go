@@ -7,6 +7,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/mermaid"
 	"github.com/raftarium/raftarium/internal/explain/sequence"
 	"github.com/raftarium/raftarium/internal/learn/board"
@@ -125,8 +126,8 @@ func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 	}
 	state := &trace.State{}
 	for i := range events {
-		text, _ := world.Sentence(&events[i], state)
-		if id := world.Subject(&events[i]); id != 0 {
+		text, _ := eventtext.Sentence(&events[i], state)
+		if id := eventtext.Subject(&events[i]); id != 0 {
 			text = id.String() + " " + text
 		}
 		got, want := r.Relabel(text), typedSentence(text)

@@ -1,9 +1,9 @@
 package describe
 
 import (
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // MaxCommand is the size of the largest command that is described, in bytes. The event stream omits
@@ -16,7 +16,7 @@ const maxPerFrame = 2048
 // Annotate adds descriptions to the events of one frame. Entries keep their data, and get a
 // trace.EntryDescription beside them. A trace.OpPropose request is recorded with its command in
 // Key, which Annotate replaces with a description in Value.
-func (d *Describer) Annotate(items []wire.StreamItem) {
+func (d *Describer) Annotate(items []framing.StreamItem) {
 	var commands []string
 	seen := map[string]bool{}
 	annotated(items, func(command string) string {
@@ -32,7 +32,7 @@ func (d *Describer) Annotate(items []wire.StreamItem) {
 }
 
 // annotated returns the bodies of the events with the descriptions that describe returns.
-func annotated(items []wire.StreamItem, describe func(command string) string) []trace.Body {
+func annotated(items []framing.StreamItem, describe func(command string) string) []trace.Body {
 	remaining := maxPerFrame
 	limited := func(command string) string {
 		if command == "" || remaining == 0 {

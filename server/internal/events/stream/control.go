@@ -7,9 +7,9 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // idleFlushInterval is how long routine events are batched while no browser is connected to the
@@ -43,7 +43,7 @@ func (h *Handler) readControl(ctx context.Context, conn *websocket.Conn,
 // up to idleFlushInterval.
 func (s *Subscriber) setMode(text string) {
 	s.mu.Lock()
-	s.noViewers, s.sampler.disabled = text == wire.StreamCalm, text == wire.StreamAll
+	s.noViewers, s.sampler.disabled = text == framing.StreamCalm, text == framing.StreamAll
 	s.mu.Unlock()
 	s.notify()
 }

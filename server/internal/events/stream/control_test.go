@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/observation"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // TestRoutineEventsAreBatchedWithoutViewers also checks that an urgent event is sent immediately,
@@ -15,7 +15,7 @@ func TestRoutineEventsAreBatchedWithoutViewers(t *testing.T) {
 	s := NewSubscriber()
 	r := Recorder{subs: []*Subscriber{s}}
 	woken := func(body trace.Body) bool {
-		s.put(&wire.StreamItem{Event: trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, Body: body}}, false)
+		s.put(&framing.StreamItem{Event: trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, Body: body}}, false)
 		r.Flush()
 		select {
 		case <-s.Ready():
@@ -29,7 +29,7 @@ func TestRoutineEventsAreBatchedWithoutViewers(t *testing.T) {
 	if !woken(applied) {
 		t.Error("while somebody watches, an applied entry is not sent at once")
 	}
-	s.setMode(wire.StreamCalm)
+	s.setMode(framing.StreamCalm)
 	<-s.Ready()
 	if woken(applied) {
 		t.Error("while nobody watches, an applied entry is sent at once")
@@ -44,7 +44,7 @@ func TestRoutineEventsAreBatchedWithoutViewers(t *testing.T) {
 		t.Error("while nobody watches, a new leader is not told at once")
 	}
 	woken(applied)
-	s.setMode(wire.StreamLive)
+	s.setMode(framing.StreamLive)
 	select {
 	case <-s.Ready():
 	default:

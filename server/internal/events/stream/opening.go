@@ -1,6 +1,6 @@
 package stream
 
-import "github.com/raftarium/raftarium/server/wire"
+import "github.com/raftarium/raftarium/internal/traces/framing"
 
 // The bounds of an opening.
 const (
@@ -12,14 +12,14 @@ const (
 // before needs some time to find the new one, and shall miss nothing of it. It is kept for as long
 // as nothing of it is missing; the zero opening is empty and whole.
 type opening struct {
-	enc    wire.StreamEncoder
+	enc    framing.StreamEncoder
 	frame  []byte
 	events int
 	over   bool // it had to go
 }
 
 // put takes the next event.
-func (o *opening) put(it *wire.StreamItem) {
+func (o *opening) put(it *framing.StreamItem) {
 	if o.over {
 		return
 	}
@@ -38,7 +38,7 @@ func (o *opening) tell(s *Subscriber) {
 	if o.events == 0 {
 		return
 	}
-	var dec wire.StreamDecoder
+	var dec framing.StreamDecoder
 	_, items, err := dec.Decode(o.frame, nil)
 	if err != nil {
 		return // nobody writes such a frame; the key frame that follows says what is so

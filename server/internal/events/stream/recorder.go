@@ -12,10 +12,10 @@ import (
 	"sync"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // These limits are in bytes. Once streamLimit bytes are buffered for a subscriber, further events
@@ -86,7 +86,7 @@ func (r *Recorder) Record(ev *trace.Event) {
 	if !r.HasConsumers() || (r.opening.over && r.allDrop(ev)) {
 		return
 	}
-	it := wire.StreamItem{Event: r.redact(ev)}
+	it := framing.StreamItem{Event: r.redact(ev)}
 	if _, ok := ev.Body.(trace.Delivered); ok && r.received != nil {
 		m, bytes := trace.Cut(*r.received)
 		it.Received, it.Bytes = &m, bytes
@@ -146,11 +146,11 @@ func (r *Recorder) resume(s *Subscriber, why string, bodies int) {
 	ev.ID, ev.At = r.last()
 	if s.missed > 0 {
 		ev.Body = trace.Missed{Count: s.missed, Why: why}
-		s.add(&wire.StreamItem{Event: ev})
+		s.add(&framing.StreamItem{Event: ev})
 		s.missed = 0
 	}
 	ev.Body = r.keyFrame(bodies)
-	s.add(&wire.StreamItem{Event: ev})
+	s.add(&framing.StreamItem{Event: ev})
 }
 
 // keyFrame returns the node's full state. It includes as many of the newest entries as fit in

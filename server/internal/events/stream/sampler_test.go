@@ -4,9 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // load is a Recorder with one subscriber.
@@ -16,7 +16,7 @@ type load struct {
 	now raft.Time
 	r   *Recorder
 	s   *Subscriber
-	dec wire.StreamDecoder
+	dec framing.StreamDecoder
 }
 
 func newLoad(t *testing.T, pace string) *load {
@@ -57,7 +57,7 @@ func (l *load) received() (all []trace.Event) {
 // TestEventsAreSampledUnderLoad checks that dropped events are counted, and that the next period
 // starts with a key frame (the node's full state).
 func TestEventsAreSampledUnderLoad(t *testing.T) {
-	l := newLoad(t, wire.StreamLive)
+	l := newLoad(t, framing.StreamLive)
 	applied := trace.Applied{From: 1, To: 1}
 	l.record(applied, 3*sampleBudget)
 	first := l.received()
@@ -85,7 +85,7 @@ func TestEventsAreSampledUnderLoad(t *testing.T) {
 // TestBudgetShrinksUnderHeavyLoad checks the sampling budget at a high event rate, and again after
 // the rate drops.
 func TestBudgetShrinksUnderHeavyLoad(t *testing.T) {
-	l := newLoad(t, wire.StreamLive)
+	l := newLoad(t, framing.StreamLive)
 	applied := trace.Applied{From: 1, To: 1}
 	for _, c := range []struct{ events, told int }{
 		{6 * sampleBudget, sampleBudget}, {6 * sampleBudget, busyBudget}, {2 * sampleBudget, busyBudget},
@@ -109,7 +109,7 @@ func TestBudgetShrinksUnderHeavyLoad(t *testing.T) {
 
 // TestRareEventsSurviveSampling records a leader election among thousands of routine events.
 func TestRareEventsSurviveSampling(t *testing.T) {
-	l := newLoad(t, wire.StreamLive)
+	l := newLoad(t, framing.StreamLive)
 	applied, leads := trace.Applied{From: 1, To: 1}, trace.Decided{
 		Note: raft.Note{Kind: raft.NoteBecameLeader}}
 	l.record(applied, 3*sampleBudget)
@@ -137,7 +137,7 @@ func TestRareEventsSurviveSampling(t *testing.T) {
 // covers a subscriber whose events are being sampled, and a subscriber that has stopped reading.
 func TestElectionEventsAreNeverLeftOut(t *testing.T) {
 	const elections = 5 * maxRareEvents
-	for _, pace := range []string{wire.StreamLive, wire.StreamAll} {
+	for _, pace := range []string{framing.StreamLive, framing.StreamAll} {
 		l := newLoad(t, pace)
 		l.record(trace.Requested{Value: strings.Repeat("x", 1<<10)}, streamLimit>>10+1)
 		for term := raft.Term(1); term <= elections; term++ {
@@ -168,7 +168,7 @@ func TestElectionEventsAreNeverLeftOut(t *testing.T) {
 }
 
 func TestAHubCanDisableSampling(t *testing.T) {
-	l := newLoad(t, wire.StreamAll)
+	l := newLoad(t, framing.StreamAll)
 	l.record(trace.Applied{From: 1, To: 1}, 3*sampleBudget)
 	if n := len(l.received()); n != 3*sampleBudget {
 		t.Errorf("it is told %d events", n)

@@ -10,11 +10,11 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // flushInterval is the minimum time between frames. Events are batched in the meantime.
@@ -34,7 +34,7 @@ type Handler struct {
 	Sockets      *wsconn.Sockets
 	// Annotate may change the events of each frame before it is sent. It runs off the node loop,
 	// and may be nil.
-	Annotate func([]wire.StreamItem)
+	Annotate func([]framing.StreamItem)
 	// Connections is a gauge of the connected clients.
 	Connections interface {
 		Inc()
@@ -53,7 +53,7 @@ type Handler struct {
 //
 // Items 3 to 5 are encoded by a wire.StreamEncoder. Revisions of item 2 follow as text messages.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	w.Header().Set(wire.HeaderCalm, "1")
+	w.Header().Set(framing.HeaderCalm, "1")
 	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.ForStream())
 	if conn == nil {
 		return
@@ -68,11 +68,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	defer h.Recorder.Streams.Done()
 	defer h.Post(func(raft.Time) { h.Recorder.Unsubscribe(sub) })
-	frame := wire.Append(nil, 0, wire.Header{Header: h.Header()})
+	frame := framing.Append(nil, 0, framing.Header{Header: h.Header()})
 	if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 		return
 	}
-	h.pump(ctx, conn, sub, r.Header.Get(wire.HeaderPast) != "")
+	h.pump(ctx, conn, sub, r.Header.Get(framing.HeaderPast) != "")
 }
 
 // writeHistory sends the part of the event history that is newer than a version, and returns the
@@ -136,7 +136,7 @@ func (h *Handler) pump(ctx context.Context, conn *websocket.Conn, sub *Subscribe
 			if frame, err = codec.rewrite(frame, h.Annotate); err != nil {
 				return // the client could not have decoded the frame either
 			}
-			wire.SetStreamClock(frame, h.Clock())
+			framing.SetStreamClock(frame, h.Clock())
 			if err := h.write(ctx, conn, websocket.MessageBinary, frame); err != nil {
 				return
 			}

@@ -3,15 +3,15 @@ package stream
 import (
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Subscriber buffers the events for one client of the event stream, usually a hub (package hub).
 // The node loop fills the buffer, and the goroutine that serves the client's connection drains it.
 type Subscriber struct {
 	mu        sync.Mutex
-	enc       wire.StreamEncoder
+	enc       framing.StreamEncoder
 	frame     []byte // encoded events that have not been sent yet
 	missed    uint64 // events dropped since the full state was last sent
 	sampler   sampler
@@ -32,7 +32,7 @@ func (s *Subscriber) hasSpace(election bool) bool {
 
 // put buffers an event, unless the buffer is full or sampling drops the event. Election events are
 // exempt from sampling.
-func (s *Subscriber) put(it *wire.StreamItem, election bool) {
+func (s *Subscriber) put(it *framing.StreamItem, election bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.dirty = true
@@ -45,7 +45,7 @@ func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 			gap := it.Event
 			gap.ID.N--
 			gap.Cause, gap.Body = trace.EventID{}, trace.Missed{Why: trace.WhySampled}
-			s.add(&wire.StreamItem{Event: gap})
+			s.add(&framing.StreamItem{Event: gap})
 		}
 		s.missed++
 		return
@@ -54,7 +54,7 @@ func (s *Subscriber) put(it *wire.StreamItem, election bool) {
 }
 
 // add encodes an event into the pending frame. The caller must hold s.mu.
-func (s *Subscriber) add(it *wire.StreamItem) {
+func (s *Subscriber) add(it *framing.StreamItem) {
 	if len(s.frame) == 0 {
 		s.frame = s.enc.Begin(s.frame)
 	}

@@ -1,17 +1,17 @@
 package stream
 
-import "github.com/raftarium/raftarium/server/wire"
+import "github.com/raftarium/raftarium/internal/traces/framing"
 
 // transcoder applies Handler.Annotate to the frames of one stream. Events are encoded relative to
 // earlier ones, so every frame must pass through it, in order.
 type transcoder struct {
-	dec wire.StreamDecoder
-	enc wire.StreamEncoder
+	dec framing.StreamDecoder
+	enc framing.StreamEncoder
 }
 
 // rewrite returns the frame with its events changed by annotate, which may be nil. It reuses the
 // frame's memory.
-func (t *transcoder) rewrite(frame []byte, annotate func([]wire.StreamItem)) ([]byte, error) {
+func (t *transcoder) rewrite(frame []byte, annotate func([]framing.StreamItem)) ([]byte, error) {
 	if annotate == nil {
 		return frame, nil
 	}

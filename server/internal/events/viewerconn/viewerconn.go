@@ -17,8 +17,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // LeanParameter is the query parameter with which a viewer declares that it remembers the contents
@@ -31,15 +31,15 @@ var errGone = errors.New("the viewer has gone")
 // Greet reads the frames Hello and Open, and returns the number of the stream. It calls accept
 // between the two. Large frames are allowed only after it has succeeded.
 func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
-	accept func(wire.Hello) error) (stream uint64, err error) {
+	accept func(framing.Hello) error) (stream uint64, err error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
-	b, _, err := read(ctx, conn, wire.MaxHello)
+	b, _, err := read(ctx, conn, framing.MaxHello)
 	if err != nil {
 		return 0, err
 	}
-	hello, ok := b.(wire.Hello)
+	hello, ok := b.(framing.Hello)
 	switch {
 	case !ok:
 		return 0, fmt.Errorf("the first frame must be Hello, not a frame of type %d", b.Type())
@@ -52,11 +52,11 @@ func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
 		return 0, err
 	}
 
-	b, stream, err = read(ctx, conn, wire.MaxHello)
+	b, stream, err = read(ctx, conn, framing.MaxHello)
 	if err != nil {
 		return 0, err
 	}
-	if _, ok := b.(wire.Open); !ok || stream == 0 {
+	if _, ok := b.(framing.Open); !ok || stream == 0 {
 		return 0, fmt.Errorf("the second frame must be Open, not a frame of type %d", b.Type())
 	}
 	return stream, nil
@@ -66,34 +66,34 @@ func Greet(ctx context.Context, conn *websocket.Conn, timeout time.Duration,
 type Handlers struct {
 	Grant func(bytes uint64)
 	Act   func(trace.Command)
-	Reply func(wire.Body)
+	Reply func(framing.Body)
 }
 
 // Serve reads the frames after Greet. It returns nil when the viewer closes the stream.
 func Serve(ctx context.Context, conn *websocket.Conn, stream uint64, h Handlers) error {
 	for {
-		b, addressed, err := read(ctx, conn, wire.MaxUp)
+		b, addressed, err := read(ctx, conn, framing.MaxUp)
 		if err != nil {
 			return err
 		}
 
 		t := b.Type()
-		if addressed != stream && t.Up() && t != wire.TypeHello && t != wire.TypeOpen {
+		if addressed != stream && t.Up() && t != framing.TypeHello && t != framing.TypeOpen {
 			continue // that stream does not exist
 		}
 
 		switch b := b.(type) {
-		case wire.Credit:
+		case framing.Credit:
 			h.Grant(b.Bytes)
-		case wire.Do:
+		case framing.Do:
 			h.Act(b.Command)
-		case wire.Close:
+		case framing.Close:
 			return nil
-		case wire.Advance: // a live cluster advances by itself
-		case wire.Fork:
-			h.Reply(wire.Forked{New: b.New, Why: "a live cluster cannot be forked yet"})
-		case wire.Link:
-			h.Reply(wire.Linked{Why: "a live cluster cannot be shared as a link"})
+		case framing.Advance: // a live cluster advances by itself
+		case framing.Fork:
+			h.Reply(framing.Forked{New: b.New, Why: "a live cluster cannot be forked yet"})
+		case framing.Link:
+			h.Reply(framing.Linked{Why: "a live cluster cannot be shared as a link"})
 		default:
 			return fmt.Errorf("a frame of type %d is not allowed here", t)
 		}
@@ -101,7 +101,7 @@ func Serve(ctx context.Context, conn *websocket.Conn, stream uint64, h Handlers)
 }
 
 // read returns the next frame and its stream. It skips the frame types of newer versions.
-func read(ctx context.Context, conn *websocket.Conn, maxBytes int64) (wire.Body, uint64, error) {
+func read(ctx context.Context, conn *websocket.Conn, maxBytes int64) (framing.Body, uint64, error) {
 	conn.SetReadLimit(maxBytes)
 	for {
 		kind, frame, err := conn.Read(ctx)
@@ -113,8 +113,8 @@ func read(ctx context.Context, conn *websocket.Conn, maxBytes int64) (wire.Body,
 		case kind != websocket.MessageBinary:
 			return nil, 0, errors.New("frames must be binary, not text")
 		}
-		stream, b, err := wire.Decode(frame)
-		if errors.Is(err, wire.ErrUnknown) && wire.Type(frame[0]).Up() {
+		stream, b, err := framing.Decode(frame)
+		if errors.Is(err, framing.ErrUnknown) && framing.Type(frame[0]).Up() {
 			continue
 		}
 		return b, stream, err
@@ -130,6 +130,6 @@ func Refuse(conn *websocket.Conn, stream uint64, timeout time.Duration, why erro
 	defer cancel()
 	defer context.AfterFunc(ctx, func() { _ = conn.CloseNow() })()
 	_ = conn.Write(ctx, websocket.MessageBinary,
-		wire.Append(nil, stream, wire.End{Why: why.Error()})) // it may be gone
+		framing.Append(nil, stream, framing.End{Why: why.Error()})) // it may be gone
 	_ = conn.Close(websocket.StatusPolicyViolation, why.Error())
 }

@@ -16,6 +16,7 @@ import (
 
 	"golang.org/x/sync/semaphore"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/node/callbacks"
@@ -48,7 +49,7 @@ type Service struct {
 	Groups    Groups         // nil in an additional group
 	// Annotate is describe.Describer.Annotate for a custom machine. It must be nil if values are
 	// withheld.
-	Annotate func([]wire.StreamItem)
+	Annotate func([]framing.StreamItem)
 
 	// admission is read-locked to admit a request, and write-locked to start draining. This ensures
 	// that Idle counts every request that was admitted before Drain returned.

@@ -6,10 +6,10 @@ import (
 	"strconv"
 	"sync"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/adapter"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // renumber maps node IDs that are hashes of names to small sequential IDs, which the UI shows as
@@ -48,7 +48,7 @@ func (r *renumber) text(b []byte) []byte {
 
 // item replaces all node IDs in an event. ID lists, which may be shared with other events, are
 // copied instead of modified.
-func (r *renumber) item(it *wire.StreamItem) {
+func (r *renumber) item(it *framing.StreamItem) {
 	ev := &it.Event
 	ev.ID.Node, ev.Cause.Node = r.of(ev.ID.Node), r.of(ev.Cause.Node)
 

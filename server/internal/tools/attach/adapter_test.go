@@ -10,10 +10,10 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/adapter"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // program is a fake program with one adapter node and an HTTP server.
@@ -127,9 +127,9 @@ func header(t *testing.T, c *Cluster) trace.Header {
 		t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	for _, frame := range [][]byte{wire.Append(nil, 0, wire.Hello{Major: trace.Major,
+	for _, frame := range [][]byte{framing.Append(nil, 0, framing.Hello{Major: trace.Major,
 		Credit: 1 << 20}),
-		wire.Append(nil, 1, wire.Open{})} {
+		framing.Append(nil, 1, framing.Open{})} {
 		if err := conn.Write(t.Context(), websocket.MessageBinary, frame); err != nil {
 			t.Fatal(err)
 		}
@@ -138,8 +138,8 @@ func header(t *testing.T, c *Cluster) trace.Header {
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, body, err := wire.Decode(frame)
-	h, ok := body.(wire.Header)
+	_, body, err := framing.Decode(frame)
+	h, ok := body.(framing.Header)
 	if err != nil || !ok {
 		t.Fatalf("the first frame is %+v, %v", body, err)
 	}
@@ -166,7 +166,7 @@ func TestEveryFieldIsRenumbered(t *testing.T) {
 			Members: []raft.NodeID{red}, Tally: []trace.Ballot{{Peer: red}}, Config: packed,
 			Progress: []trace.Progress{{Peer: red}}, Snapshot: snapshot}}}},
 	} {
-		it := wire.StreamItem{Event: trace.Event{ID: trace.EventID{Node: red, Boot: 1, N: 1},
+		it := framing.StreamItem{Event: trace.Event{ID: trace.EventID{Node: red, Boot: 1, N: 1},
 			Cause: trace.EventID{Node: red, Boot: 1, N: 1}, Body: body}, Received: &message}
 		r.item(&it)
 		text, err := json.Marshal(it)

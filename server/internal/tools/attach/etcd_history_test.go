@@ -9,10 +9,10 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestAPageOfAnEtcdBeginsWithWhatHappenedBefore(t *testing.T) {
@@ -42,8 +42,8 @@ func awaitAsides(t *testing.T, c *Cluster, parts ...string) {
 		t.Fatal(err)
 	}
 	defer conn.CloseNow()
-	conn.SetReadLimit(wire.MaxDown)
-	r := wire.NewRemote(1, func(frame []byte) {
+	conn.SetReadLimit(framing.MaxDown)
+	r := framing.NewRemote(1, func(frame []byte) {
 		if err := conn.Write(ctx, websocket.MessageBinary, frame); err != nil {
 			t.Error(err)
 		}

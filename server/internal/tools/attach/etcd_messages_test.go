@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
@@ -15,8 +16,8 @@ import (
 // describe returns the sentences that the UI shows for the events.
 func describe(s *trace.State, events []trace.Event) (lines []string) {
 	for i := range events {
-		text, _ := world.Sentence(&events[i], s)
-		lines = append(lines, fmt.Sprintf("%v %s", world.Subject(&events[i]), text))
+		text, _ := eventtext.Sentence(&events[i], s)
+		lines = append(lines, fmt.Sprintf("%v %s", eventtext.Subject(&events[i]), text))
 		world.Apply(s, nil, &events[i])
 	}
 	return lines

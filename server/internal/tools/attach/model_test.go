@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/worldtest"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -38,9 +39,9 @@ func (v *viewer) take(events []trace.Event) {
 			*v.state.Node(n.ID) = n
 			continue
 		}
-		if world.IconIn(ev, &v.state) != "" {
-			text, _ := world.Sentence(ev, &v.state)
-			v.lines = append(v.lines, world.Subject(ev).String()+" "+text)
+		if eventtext.IconIn(ev, &v.state) != "" {
+			text, _ := eventtext.Sentence(ev, &v.state)
+			v.lines = append(v.lines, eventtext.Subject(ev).String()+" "+text)
 		}
 		world.Apply(&v.state, nil, ev)
 	}

@@ -4,8 +4,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // errDenied reports that a server refused the event stream because of the token.
@@ -19,11 +19,11 @@ func isDenied(err error) bool {
 
 // isDenial reports whether a frame ends the stream because of the token.
 func isDenial(frame []byte) bool {
-	if t, _, _, err := wire.Split(frame); err != nil || t != wire.TypeEnd {
+	if t, _, _, err := framing.Split(frame); err != nil || t != framing.TypeEnd {
 		return false
 	}
-	_, body, err := wire.Decode(frame)
-	end, ok := body.(wire.End)
+	_, body, err := framing.Decode(frame)
+	end, ok := body.(framing.End)
 	return err == nil && ok && denial.Is(end.Why)
 }
 

@@ -12,9 +12,9 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/system/timeutil"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // A Mover returns these errors to make a Watcher reconnect without reporting its current server as
@@ -36,14 +36,14 @@ const farAhead = 60 * 60 * raft.Second
 // differs from Run in two ways. It moves when Consume returns the decision of the caller's Mover.
 // And it returns an error as soon as no server delivers the stream, so that the viewer learns of
 // the outage. It calls lost if the server that it was reading from is unavailable.
-func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.NodeID)) error {
+func (w *Watcher) Follow(ctx context.Context, from framing.Place, lost func(raft.NodeID)) error {
 	p, err := w.Pool()
 	if err != nil {
 		return err
 	}
-	w.Stream = wire.NewRemote(1, func(frame []byte) {
+	w.Stream = framing.NewRemote(1, func(frame []byte) {
 		if w.Stream.Edge() < 0 { // after the first events, Stream knows its own position
-			frame = editHello(frame, func(h *wire.Hello) {
+			frame = editHello(frame, func(h *framing.Hello) {
 				h.Since, h.Seen, h.Epoch, h.Made = from.Since, from.Seen, from.Epoch, from.Made
 			})
 		}
@@ -63,20 +63,20 @@ func (w *Watcher) Follow(ctx context.Context, from wire.Place, lost func(raft.No
 // send writes a frame of Stream to the current connection.
 func (w *Watcher) send(ctx context.Context, frame []byte) {
 	if w.needsKeyFrame {
-		frame = editHello(frame, func(h *wire.Hello) { h.Since += farAhead })
+		frame = editHello(frame, func(h *framing.Hello) { h.Since += farAhead })
 	}
 	_ = w.conn.Write(ctx, websocket.MessageBinary, frame) // a failed write also fails the next read
 }
 
 // editHello applies edit to a Hello frame. It returns other frames unchanged.
-func editHello(frame []byte, edit func(*wire.Hello)) []byte {
-	stream, body, _ := wire.Decode(frame) // Stream has just encoded it
-	hello, ok := body.(wire.Hello)
+func editHello(frame []byte, edit func(*framing.Hello)) []byte {
+	stream, body, _ := framing.Decode(frame) // Stream has just encoded it
+	hello, ok := body.(framing.Hello)
 	if !ok {
 		return frame
 	}
 	edit(&hello)
-	return wire.Append(nil, stream, hello)
+	return framing.Append(nil, stream, hello)
 }
 
 // followAny streams from the best member that accepts, and returns its ID when that connection

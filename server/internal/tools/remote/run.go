@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/system/timeutil"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // endpointPollInterval is the pause between two probes of endpoints that are down.
@@ -45,7 +45,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 		}
 		return w.mover.Decide(w.Server, poll.Latest(ctx, p, &polling))
 	}
-	w.Stream = wire.NewRemote(1, func(frame []byte) { w.send(ctx, frame) })
+	w.Stream = framing.NewRemote(1, func(frame []byte) { w.send(ctx, frame) })
 
 	withMembers := false
 	for {

@@ -17,6 +17,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
@@ -45,7 +46,7 @@ type Watcher struct {
 	// notice that the events of a member are missing, and does not move without it.
 	State *trace.State
 
-	Stream *wire.Remote
+	Stream *framing.Remote
 	Server raft.NodeID // the server that delivers the stream; 0 for 'raftarium run' or a relay
 	conn   *websocket.Conn
 	// connected reports whether the current connection has delivered the stream's header.
@@ -123,7 +124,7 @@ func (w *Watcher) stream(ctx context.Context, p *endpoint.Pool, address string) 
 	if err != nil {
 		return token, err
 	}
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	w.conn = conn
 	w.Stream.Hello(token)
 	w.Stream.Open("")

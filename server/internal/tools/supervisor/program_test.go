@@ -22,6 +22,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -250,7 +251,7 @@ type page struct {
 	p      *program
 	t      *testing.T
 	conn   *websocket.Conn
-	remote *wire.Remote
+	remote *framing.Remote
 	state  trace.State
 	events []trace.Event
 	ticket uint64
@@ -269,10 +270,10 @@ func (p *program) dial(head http.Header, host string) (*page, int, error) {
 		}
 		return nil, res.StatusCode, err
 	}
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	p.t.Cleanup(func() { _ = conn.CloseNow() })
 	v := &page{p: p, t: p.t, conn: conn}
-	v.remote = wire.NewRemote(1, func(frame []byte) {
+	v.remote = framing.NewRemote(1, func(frame []byte) {
 		ctx, cancel := context.WithTimeout(context.Background(), patience)
 		defer cancel()
 		_ = conn.Write(ctx, websocket.MessageBinary, frame) // reading will tell

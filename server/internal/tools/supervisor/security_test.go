@@ -10,9 +10,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/static"
 )
 
@@ -23,7 +23,7 @@ func security(t *testing.T, p *program) {
 	watchers(t, p)
 	admins(t, p)
 	v := p.own()
-	_ = v.conn.Write(context.Background(), websocket.MessageBinary, make([]byte, wire.MaxUp+1))
+	_ = v.conn.Write(context.Background(), websocket.MessageBinary, make([]byte, framing.MaxUp+1))
 	for v.gone == nil {
 		v.step()
 	}

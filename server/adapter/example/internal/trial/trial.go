@@ -17,12 +17,12 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/testenv/ports"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 var debug = os.Getenv("DEBUG") != ""
@@ -42,7 +42,7 @@ type Viewer struct {
 
 	t      *testing.T
 	conn   *websocket.Conn
-	remote *wire.Remote
+	remote *framing.Remote
 	sent   map[trace.EventID]trace.Class
 }
 
@@ -68,7 +68,7 @@ func Look(t *testing.T, urls ...string) *Viewer {
 	}
 	v.conn.SetReadLimit(-1)
 
-	v.remote = wire.NewRemote(1, func(frame []byte) {
+	v.remote = framing.NewRemote(1, func(frame []byte) {
 		if err := v.conn.Write(t.Context(), websocket.MessageBinary, frame); err != nil {
 			t.Error(err)
 		}

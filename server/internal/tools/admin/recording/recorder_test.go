@@ -6,21 +6,21 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestEachRotatedFileHasTheHistoryAndTheOldEntries(t *testing.T) {
 	r := Recorder{Path: filepath.Join(t.TempDir(), "a.raftrace"), Last: time.Second,
-		Stream: wire.NewRemote(1, func([]byte) {})}
+		Stream: framing.NewRemote(1, func([]byte) {})}
 	must := func(err error) {
 		t.Helper()
 		if err != nil {
 			t.Fatal(err)
 		}
 	}
-	must(r.Stream.Feed(wire.Append(nil, 1, wire.Header{Header: trace.Header{Major: trace.Major}})))
+	must(r.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: trace.Header{Major: trace.Major}})))
 	must(r.mergeHistory([]byte(`{"past":[{"id":[1,1,5],"at":9,"icon":"leader","kind":"elected","term":2}]}`)))
 	old := []raft.Entry{{Index: 1, Term: 1, Data: []byte("old")}}
 	must(r.put(&trace.Event{Body: trace.KeyFrame{State: &trace.State{}, Bodies: old}}))

@@ -14,6 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -22,7 +23,6 @@ import (
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const readToken = "a-token-that-only-reads"
@@ -72,8 +72,8 @@ func (b *browser) wantDenial() {
 	b.t.Helper()
 	_, frame, err := b.conn.Read(b.t.Context())
 	must(b.t, err)
-	_, body, _ := wire.Decode(frame)
-	if end, _ := body.(wire.End); !denial.Is(end.Why) {
+	_, body, _ := framing.Decode(frame)
+	if end, _ := body.(framing.End); !denial.Is(end.Why) {
 		b.t.Errorf("the first frame is %+v, not a denial", body)
 	}
 }

@@ -21,13 +21,13 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/apitest"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const token = "the-token-of-the-cluster"
@@ -82,7 +82,7 @@ func startRelay(t *testing.T, s *server.Server, token string) (*Relay, error) {
 
 // browser reads a relay's stream as the page does.
 type browser struct {
-	*wire.Remote
+	*framing.Remote
 	t      *testing.T
 	conn   *websocket.Conn
 	raw    []byte // all frames
@@ -115,8 +115,8 @@ func connect(t *testing.T, r *Relay, path, key string, header http.Header) *brow
 		&websocket.DialOptions{HTTPHeader: header})
 	must(t, err)
 	t.Cleanup(func() { _ = conn.CloseNow() })
-	conn.SetReadLimit(wire.MaxDown)
-	b := &browser{t: t, conn: conn, Remote: wire.NewRemote(1, func(frame []byte) {
+	conn.SetReadLimit(framing.MaxDown)
+	b := &browser{t: t, conn: conn, Remote: framing.NewRemote(1, func(frame []byte) {
 		must(t, conn.Write(t.Context(), websocket.MessageBinary, frame))
 	})}
 	b.Hello(key)

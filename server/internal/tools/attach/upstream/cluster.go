@@ -26,11 +26,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // membersInterval is how often the member list is refreshed, so that a viewer can connect even
@@ -114,7 +114,7 @@ func (c *Cluster) check(ctx context.Context) error {
 		}
 		return nil
 	}
-	switch err := w.Follow(ctx, wire.Place{}, func(raft.NodeID) {}); {
+	switch err := w.Follow(ctx, framing.Place{}, func(raft.NodeID) {}); {
 	case w.Stream.Ready():
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("the cluster sent no events within %v; check it with 'raftarium status'",

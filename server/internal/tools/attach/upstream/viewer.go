@@ -14,6 +14,7 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -24,7 +25,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/tools/control"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const (
@@ -99,8 +99,8 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 	var helpers sync.WaitGroup
 	defer helpers.Wait()
 	defer cancel()
-	var from wire.Place
-	v.stream, err = viewerconn.Greet(ctx, conn, helloTimeout, func(hello wire.Hello) error {
+	var from framing.Place
+	v.stream, err = viewerconn.Greet(ctx, conn, helloTimeout, func(hello framing.Hello) error {
 		access := authz.NewViewer(nil, req, hello.Token)
 		v.grant(hello.Credit)
 		v.readOnly = c.readOnlyReason(access)
@@ -122,7 +122,7 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 
 // relay sends the cluster's events to a viewer, until it leaves or no server delivers them.
 func (c *Cluster) relay(ctx context.Context, v *viewer, pool *endpoint.Pool, query url.Values,
-	from wire.Place) {
+	from framing.Place) {
 	watcher := c.newWatcher(pool)
 	watcher.All = query.Has("all")
 	watcher.RepeatEntries = !query.Has(viewerconn.LeanParameter)
@@ -184,7 +184,7 @@ func (v *viewer) read(ctx context.Context) {
 	err := viewerconn.Serve(ctx, v.conn, v.stream, viewerconn.Handlers{
 		Grant: v.grant,
 		Act:   func(cmd trace.Command) { _ = v.emit(ctx, v.act(ctx, cmd)) },
-		Reply: func(b wire.Body) { _ = v.send(ctx, b) },
+		Reply: func(b framing.Body) { _ = v.send(ctx, b) },
 	})
 	if err != nil {
 		viewerconn.Refuse(v.conn, v.stream, closeTimeout, err)
@@ -301,17 +301,17 @@ func (v *viewer) sendHeader(ctx context.Context, h trace.Header) error {
 		h.Members[i].Address = ""
 	}
 	v.header = &h
-	return v.send(ctx, wire.Header{Header: h})
+	return v.send(ctx, framing.Header{Header: h})
 }
 
 // sendEvents sends events in one frame, or in several if they are large. The caller must hold
 // v.mu.
 func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
-	body := wire.Events{First: v.sent, Reached: v.reached}
+	body := framing.Events{First: v.sent, Reached: v.reached}
 	var encoder trace.Encoder
 	var rest []trace.Event
 	for i := range events {
-		if len(body.Bytes) > wire.MaxDown/4 {
+		if len(body.Bytes) > framing.MaxDown/4 {
 			rest, body.Reached = events[i:], min(v.reached, v.latest)
 			break
 		}
@@ -323,7 +323,7 @@ func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
 		})
 	}
 	v.sent += body.N
-	frame := wire.Append(nil, v.stream, body)
+	frame := framing.Append(nil, v.stream, body)
 	v.credit.Add(-int64(len(frame)))
 	if err := v.write(ctx, websocket.MessageBinary, frame); err != nil || len(rest) == 0 {
 		return err
@@ -333,13 +333,13 @@ func (v *viewer) sendEvents(ctx context.Context, events []trace.Event) error {
 
 // end sends the viewer the reason for closing the stream, if it is still connected.
 func (v *viewer) end(ctx context.Context, why error) {
-	if v.send(ctx, wire.End{Why: why.Error()}) == nil {
+	if v.send(ctx, framing.End{Why: why.Error()}) == nil {
 		_ = v.conn.Close(websocket.StatusGoingAway, why.Error())
 	}
 }
 
-func (v *viewer) send(ctx context.Context, body wire.Body) error {
-	return v.write(ctx, websocket.MessageBinary, wire.Append(nil, v.stream, body))
+func (v *viewer) send(ctx context.Context, body framing.Body) error {
+	return v.write(ctx, websocket.MessageBinary, framing.Append(nil, v.stream, body))
 }
 
 // write writes one frame. Its error stops the Watcher.

@@ -8,8 +8,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func dialHandler(t *testing.T, handler http.HandlerFunc) *websocket.Conn {
@@ -20,7 +20,7 @@ func dialHandler(t *testing.T, handler http.HandlerFunc) *websocket.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = conn.CloseNow() })
-	conn.SetReadLimit(wire.MaxDown)
+	conn.SetReadLimit(framing.MaxDown)
 	return conn
 }
 
@@ -29,7 +29,7 @@ func TestTheRelayRefusesAHandshakeAsAHubDoes(t *testing.T) {
 	for kind, want := range map[websocket.MessageType]string{websocket.MessageText: "must be binary",
 		websocket.MessageBinary: "uses major version 9"} {
 		conn := dialHandler(t, func(w http.ResponseWriter, r *http.Request) { c.Serve(w, r, "") })
-		_ = conn.Write(t.Context(), kind, wire.Append(nil, 0, wire.Hello{Major: 9}))
+		_ = conn.Write(t.Context(), kind, framing.Append(nil, 0, framing.Hello{Major: 9}))
 		if _, frame, err := conn.Read(t.Context()); !strings.Contains(string(frame), want) {
 			t.Errorf("got %q, %v; want %q", frame, err, want)
 		}
@@ -49,7 +49,7 @@ func TestLargeResultsAreSplitIntoFrames(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		_, body, _ := wire.Decode(frame)
-		received += body.(wire.Events).N
+		_, body, _ := framing.Decode(frame)
+		received += body.(framing.Events).N
 	}
 }

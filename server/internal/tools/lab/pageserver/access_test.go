@@ -9,9 +9,9 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 func TestAPageWithoutTheTokenGetsOnlyTheVerdict(t *testing.T) {
@@ -36,11 +36,11 @@ func TestARunAndItsBranchesHaveNoPrintsWithoutTheToken(t *testing.T) {
 	f := newFixture(t)
 	f.token = ""
 	conn, _ := f.openRun()
-	f.ask(conn, 1, wire.Fork{New: 2})
+	f.ask(conn, 1, framing.Fork{New: 2})
 	f.nextFrame(conn) // the branch's header
 	for stream := uint64(1); stream <= 2; stream++ {
-		got := f.ask(conn, stream, wire.Advance{Until: raft.Second, Max: 1})
-		if events, _ := got.(wire.Events); events.N != 0 || events.Reached != raft.Second {
+		got := f.ask(conn, stream, framing.Advance{Until: raft.Second, Max: 1})
+		if events, _ := got.(framing.Events); events.N != 0 || events.Reached != raft.Second {
 			t.Errorf("stream %d: %+v", stream, got)
 		}
 	}
@@ -84,8 +84,8 @@ func TestBothWebsocketsNeedTheTokenUnlessTheClientIsLocal(t *testing.T) {
 			}
 
 			_, first := f.openRun()
-			end, _ := first.(wire.End)
-			if end.Why != c.denial || (first.Type() == wire.TypeHeader) != (c.denial == "") {
+			end, _ := first.(framing.End)
+			if end.Why != c.denial || (first.Type() == framing.TypeHeader) != (c.denial == "") {
 				t.Errorf("the run: want the denial %q, have %+v", c.denial, first)
 			}
 			if len(f.Again()) > 0 {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // connection is a websocket to one browser tab. Separate goroutines read and ping it, so that it
@@ -30,7 +30,7 @@ func accept(ctx context.Context, w http.ResponseWriter, r *http.Request) (*conne
 	if err != nil {
 		return nil, err
 	}
-	conn.SetReadLimit(wire.MaxUp)
+	conn.SetReadLimit(framing.MaxUp)
 	c := &connection{conn: conn, received: make(chan []byte)}
 	c.ctx, c.cancel = context.WithCancel(ctx)
 	c.running.Go(func() { heart.Watch(c.ctx, conn) })

@@ -12,9 +12,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/lab/linelog"
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // marked is a source with lines. It answers with its depth in the tree of forks.
@@ -132,7 +132,7 @@ func TestARemotePageLearnsWhyItHasNoSource(t *testing.T) {
 
 func TestAQueryReachesItsViewersBranch(t *testing.T) {
 	f := newFixture(t)
-	f.ask(f.showMarked(), 1, wire.Fork{New: 2})
+	f.ask(f.showMarked(), 1, framing.Fork{New: 2})
 	for _, c := range []struct {
 		path, body string
 		status     int

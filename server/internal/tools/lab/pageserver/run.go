@@ -10,10 +10,10 @@ import (
 
 	"github.com/coder/websocket"
 
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 const (
@@ -57,7 +57,7 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if err := authz.NewViewer(s.guard, r, token).Admit(); err != nil {
-		c.write(websocket.MessageBinary, wire.Append(nil, 0, wire.End{Why: err.Error()}))
+		c.write(websocket.MessageBinary, framing.Append(nil, 0, framing.End{Why: err.Error()}))
 		c.refuse(err)
 		return
 	}
@@ -74,7 +74,7 @@ func (s *Server) serveRun(w http.ResponseWriter, r *http.Request) {
 		return v.branches.Add(src), nil
 	}
 
-	session := wire.NewSession(
+	session := framing.NewSession(
 		func(string) (trace.Source, error) { return s.openLimited(openBranch, public) },
 		func(frame []byte) { c.write(websocket.MessageBinary, frame) })
 	defer session.Close()
@@ -94,14 +94,14 @@ func awaitHello(c *connection) (frame []byte, token string, ok bool) {
 		return nil, "", false
 	}
 
-	_, body, _ := wire.Decode(frame)
-	hello, _ := body.(wire.Hello)
+	_, body, _ := framing.Decode(frame)
+	hello, _ := body.(framing.Hello)
 	return frame, hello.Token, true
 }
 
 // pump runs a session until ctx is cancelled or the page sends a malformed frame. The session
 // itself reports a malformed frame to the page. The tasks run between the session's turns.
-func pump(ctx context.Context, session *wire.Session, frames <-chan []byte, tasks <-chan func()) {
+func pump(ctx context.Context, session *framing.Session, frames <-chan []byte, tasks <-chan func()) {
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
 	immediately := make(chan time.Time)

@@ -11,9 +11,9 @@ import (
 	"github.com/coder/websocket"
 
 	"github.com/raftarium/raftarium/internal/lab/verdict"
+	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/wire"
 )
 
 // printer is a source that prints one line. Its forks share its closed channel.
@@ -100,19 +100,19 @@ func (f *fixture) nextShow() (m message) {
 }
 
 // ask sends a frame and returns the next frame that it receives.
-func (f *fixture) ask(conn *websocket.Conn, stream uint64, b wire.Body) wire.Body {
+func (f *fixture) ask(conn *websocket.Conn, stream uint64, b framing.Body) framing.Body {
 	f.t.Helper()
-	if err := conn.Write(f.ctx, websocket.MessageBinary, wire.Append(nil, stream, b)); err != nil {
+	if err := conn.Write(f.ctx, websocket.MessageBinary, framing.Append(nil, stream, b)); err != nil {
 		f.t.Fatal(err)
 	}
 	return f.nextFrame(conn)
 }
 
-func (f *fixture) nextFrame(conn *websocket.Conn) (b wire.Body) {
+func (f *fixture) nextFrame(conn *websocket.Conn) (b framing.Body) {
 	f.t.Helper()
 	_, frame, err := conn.Read(f.ctx)
 	if err == nil {
-		_, b, err = wire.Decode(frame)
+		_, b, err = framing.Decode(frame)
 	}
 	if err != nil {
 		f.t.Fatal(err)
@@ -121,20 +121,20 @@ func (f *fixture) nextFrame(conn *websocket.Conn) (b wire.Body) {
 }
 
 // openRun connects to the run and returns the answer to Open.
-func (f *fixture) openRun() (*websocket.Conn, wire.Body) {
+func (f *fixture) openRun() (*websocket.Conn, framing.Body) {
 	f.t.Helper()
 	conn := f.dial("/v1/lab/runs/" + f.run)
-	hello := wire.Append(nil, 0, wire.Hello{Major: trace.Major, Token: f.token, Credit: 1 << 20})
+	hello := framing.Append(nil, 0, framing.Hello{Major: trace.Major, Token: f.token, Credit: 1 << 20})
 	if err := conn.Write(f.ctx, websocket.MessageBinary, hello); err != nil {
 		f.t.Fatal(err)
 	}
-	return conn, f.ask(conn, 1, wire.Open{})
+	return conn, f.ask(conn, 1, framing.Open{})
 }
 
 func TestAPageReceivesTheEventsOfTheRun(t *testing.T) {
 	f := newFixture(t)
 	conn, _ := f.openRun()
-	events, _ := f.ask(conn, 1, wire.Advance{Until: raft.Second, Max: 10}).(wire.Events)
+	events, _ := f.ask(conn, 1, framing.Advance{Until: raft.Second, Max: 10}).(framing.Events)
 	var ev trace.Event
 	if _, err := new(trace.Decoder).Next(events.Bytes, &ev); err != nil {
 		t.Fatal(err)
@@ -158,7 +158,7 @@ func TestShowReplacesTheRunOfOpenPages(t *testing.T) {
 	if m.Run != "" || m.Status != "done" || m.Verdict.Prints[0].Text != "red" {
 		t.Errorf("the page received %+v with %+v", m, m.Verdict)
 	}
-	if _, got := f.openRun(); got != (wire.End{Why: errReplaced.Error()}) {
+	if _, got := f.openRun(); got != (framing.End{Why: errReplaced.Error()}) {
 		t.Errorf("opening the previous run: %+v", got)
 	}
 }
@@ -169,10 +169,10 @@ func TestARunThatCannotBeReplayedFollowsTheWallClock(t *testing.T) {
 	f.run = f.nextShow().Run
 	began := time.Now()
 	conn, got := f.openRun()
-	if h, _ := got.(wire.Header); h.Header.Clock != trace.Running {
+	if h, _ := got.(framing.Header); h.Header.Clock != trace.Running {
 		t.Fatalf("got %+v, want a header with a running clock", got)
 	}
-	events, _ := f.nextFrame(conn).(wire.Events) // without an Advance
+	events, _ := f.nextFrame(conn).(framing.Events) // without an Advance
 	elapsed := time.Since(began)
 	if events.N != 1 || int64(events.Reached) > elapsed.Microseconds() {
 		t.Errorf("after %v it sent %d events up to %d us", elapsed, events.N, events.Reached)
@@ -195,15 +195,15 @@ func TestSourcesAreLimitedAndClosedWhenTheirPageLeaves(t *testing.T) {
 	f := newFixture(t)
 	conn, _ := f.openRun()
 	for stream := uint64(2); stream <= maxSources; stream++ {
-		if got := f.ask(conn, 1, wire.Fork{New: stream}); got != (wire.Forked{New: stream}) {
+		if got := f.ask(conn, 1, framing.Fork{New: stream}); got != (framing.Forked{New: stream}) {
 			t.Fatalf("branch %d: %+v", stream, got)
 		}
 		f.nextFrame(conn) // its header
 	}
-	if got, _ := f.ask(conn, 1, wire.Fork{New: 99}).(wire.Forked); got.Why == "" {
+	if got, _ := f.ask(conn, 1, framing.Fork{New: 99}).(framing.Forked); got.Why == "" {
 		t.Error("a branch beyond the limit was opened")
 	}
-	if _, got := f.openRun(); got.Type() != wire.TypeEnd {
+	if _, got := f.openRun(); got.Type() != framing.TypeEnd {
 		t.Errorf("a run beyond the limit: %+v", got)
 	}
 	conn.CloseNow()
@@ -214,7 +214,7 @@ func TestSourcesAreLimitedAndClosedWhenTheirPageLeaves(t *testing.T) {
 			t.Fatal("a source stays open")
 		}
 	}
-	if _, got := f.openRun(); got.Type() != wire.TypeHeader {
+	if _, got := f.openRun(); got.Type() != framing.TypeHeader {
 		t.Errorf("after the page has left: %+v", got)
 	}
 }
