@@ -49,7 +49,7 @@ func TestStreamsDescribeCommandsUnlessValuesAreWithheld(t *testing.T) {
 				t.Error("a request contains its command")
 			}
 			world.Apply(&state, &live, &it.Event)
-			text, _ := eventtext.Sentence(&it.Event, &state)
+			text, _ := eventtext.Sentence(&it.Event, &state, eventtext.Voice{})
 			sentences = append(sentences, text)
 			a, ok := it.Event.Body.(trace.Answered)
 			return ok && a.Index == at.Index

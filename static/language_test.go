@@ -203,7 +203,7 @@ func told(t *testing.T) []string {
 		raft.NoteTruncated, raft.NoteAppendRefused, raft.NoteProgress, raft.NoteCommitAdvanced,
 		raft.NoteSnapshotOffered, raft.NoteSnapshotInstalled, raft.NoteCompacted} {
 		text, _ := eventtext.Sentence(&trace.Event{How: trace.Inferred,
-			Body: trace.Decided{Note: raft.Note{Kind: kind, Peer: 2}}}, nil)
+			Body: trace.Decided{Note: raft.Note{Kind: kind, Peer: 2}}}, nil, eventtext.Voice{})
 		texts[text] = true
 	}
 	for r := raft.Reason(0); r.Name() != "" || r == 0; r++ {
@@ -240,7 +240,7 @@ func play(t *testing.T, s *scenario.Scenario, texts map[string]bool) {
 			t.Fatal(err)
 		}
 		for i := range evs {
-			text, _ := eventtext.Sentence(&evs[i], state)
+			text, _ := eventtext.Sentence(&evs[i], state, eventtext.Voice{})
 			texts[text] = true
 			for _, v := range checker.Observe(&evs[i]) {
 				texts[banner(v.Text+" (and 2 more)", v.Section)] = true

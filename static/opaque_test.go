@@ -29,7 +29,7 @@ func requestSentences(data string) (texts []string) {
 				Body: trace.Requested{Request: id, Op: op, Key: data, Value: data}},
 			{Body: trace.Returned{Client: 1, Request: id, Outcome: raft.OutcomeOK, Value: data}},
 		} {
-			text, _ := eventtext.Sentence(&ev, state)
+			text, _ := eventtext.Sentence(&ev, state, eventtext.Voice{})
 			world.Apply(state, &trace.Bodies{}, &ev)
 			texts = append(texts, text)
 			for _, question := range []string{worldtest.AskCommit, worldtest.AskRead} {

@@ -201,7 +201,7 @@ func (x *exhibit) did(k uint64, ev *trace.Event, before *trace.State) {
 
 // redone says in few words what a shared run has done again, by the first that came of it.
 func redone(ev *trace.Event, before *trace.State) string {
-	text, _ := eventtext.Sentence(ev, before)
+	text, _ := eventtext.Sentence(ev, before, eventtext.Voice{})
 	if id := eventtext.Subject(ev); id != 0 {
 		return id.String() + " " + text
 	}

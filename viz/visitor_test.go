@@ -13,10 +13,10 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/status"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/viz/input"
 	"github.com/raftarium/raftarium/viz/panel"
@@ -38,7 +38,7 @@ func (v *visitor) Open(string) (trace.Source, error)        { return v.source, n
 
 // visit opens a share link.
 func visit(t *testing.T, link string) *visitor {
-	source, err := branch.OpenIn(simaddress.Typed(link), mutant.Break)
+	source, err := branch.OpenIn(sim.TypedAddress(link), mutant.Break)
 	if err != nil {
 		t.Fatal(err)
 	}

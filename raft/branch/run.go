@@ -3,7 +3,6 @@ package branch
 import (
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -30,7 +29,7 @@ var (
 // Open opens a simulation by its address, as sim.ParseURI knows it, or by the link of a Run. The
 // error says what is wrong with it.
 func Open(address string) (*Run, error) {
-	return OpenIn(simaddress.Typed(address), func(name string, _ *sim.Config) error {
+	return OpenIn(sim.TypedAddress(address), func(name string, _ *sim.Config) error {
 		return fmt.Errorf("this program has the right rules alone, not bug=%s", name)
 	})
 }
@@ -39,9 +38,9 @@ func Open(address string) (*Run, error) {
 // cluster. Its error says that there is none of that name.
 //
 // Exported tests call OpenIn, and those of release 0.12 may have an address with neither run= nor
-// fixes=. Such an address therefore runs without the fixes. Use simaddress.Typed for a new run.
+// fixes=. Such an address therefore runs without the fixes. Use sim.TypedAddress for a new run.
 func OpenIn(address string, breaks func(name string, cfg *sim.Config) error) (*Run, error) {
-	c, l, err := cluster(simaddress.Stored(address), breaks)
+	c, l, err := cluster(sim.StoredAddress(address), breaks)
 	if err != nil {
 		return nil, err
 	}
@@ -86,9 +85,9 @@ func configured(address string) (cfg sim.Config, l link, err error) {
 	if err != nil {
 		return cfg, l, err
 	}
-	predatesFixes := l.recorded() && !simaddress.Has(uri, "fixes")
+	predatesFixes := l.recorded() && !sim.HasParameter(uri, "fixes")
 	if predatesFixes {
-		uri = simaddress.Stored(uri)
+		uri = sim.StoredAddress(uri)
 	}
 	if cfg, err = sim.ParseURI(uri); err != nil {
 		return cfg, l, err

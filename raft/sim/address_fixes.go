@@ -1,4 +1,6 @@
-// Package simaddress completes the address of a simulation with the settings that it does not name.
+package sim
+
+// This file completes the address of a simulation with the settings that it does not name.
 //
 // The parameter "fixes" says which of the settings of raft.Config.WithFixes are on. Every link and
 // recording has it, except for those of release 0.12 and earlier, which ran without the fixes. An
@@ -8,25 +10,24 @@
 //   - If it has the parameter "run", it is an old share link, and package branch restores its
 //     settings.
 //   - If it is from a recording or an exported test, it ran without the fixes.
-package simaddress
 
 import "strings"
 
 // The values of the parameter "fixes" that are not a list of names.
 const (
-	AllFixes = "all"
-	NoFixes  = "none"
+	allFixes = "all"
+	noFixes  = "none"
 )
 
-// Typed returns an address that names the fixes of a new run. It does not change a share link, or
+// TypedAddress returns an address that names the fixes of a new run. It does not change a share link, or
 // an address that already names its fixes.
-func Typed(address string) string { return withFixes(address, AllFixes) }
+func TypedAddress(address string) string { return withFixes(address, allFixes) }
 
-// Stored is like Typed for an address that was saved to repeat a run.
-func Stored(address string) string { return withFixes(address, NoFixes) }
+// StoredAddress is like TypedAddress for an address that was saved to repeat a run.
+func StoredAddress(address string) string { return withFixes(address, noFixes) }
 
 func withFixes(address, fixes string) string {
-	if Has(address, "fixes") || Has(address, "run") {
+	if HasParameter(address, "fixes") || HasParameter(address, "run") {
 		return address
 	}
 
@@ -41,8 +42,8 @@ func withFixes(address, fixes string) string {
 	return "sim:?" + query + "fixes=" + fixes
 }
 
-// Has reports whether an address has a parameter.
-func Has(address, key string) bool {
+// HasParameter reports whether an address has a parameter.
+func HasParameter(address, key string) bool {
 	return strings.Contains(address, "?"+key+"=") || strings.Contains(address, "&"+key+"=") ||
 		strings.HasPrefix(address, "sim:"+key+"=")
 }

@@ -1,4 +1,4 @@
-package simaddress
+package sim
 
 import (
 	"strconv"
@@ -14,20 +14,20 @@ const (
 	swarmPeaceAt = 15 * raft.Second // when the faults of the scenario "swarm" end
 )
 
-// OfRecording returns the address that repeats a recorded simulation. address is the URI in the
+// RecordedAddress returns the address that repeats a recorded simulation. address is the URI in the
 // recording's header. next reads the recording's events, and returns an error after the last one.
 //
 // Up to release 0.12, a header named neither the fixes nor the faults of "raftarium sim --faults".
 // Such a run is determined by the time at which its faults ended, which its events show.
-func OfRecording(address string, next func(*trace.Event) error) string {
-	completed := Stored(address)
+func RecordedAddress(address string, next func(*trace.Event) error) string {
+	completed := StoredAddress(address)
 	if completed == address {
 		return address
 	}
 
 	until, hadFaults := endOfFaults(next)
 	isSwarm := strings.Contains(address, "scenario=swarm")
-	hasOwnFaults := isSwarm && (until == swarmPeaceAt || Has(address, "reach"))
+	hasOwnFaults := isSwarm && (until == swarmPeaceAt || HasParameter(address, "reach"))
 	if !hadFaults || hasOwnFaults {
 		return completed
 	}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/rng"
@@ -290,7 +291,7 @@ func (c *Cluster) happenAt(s *server, it *item) {
 		c.arrive(s, it)
 	case dueEnd:
 		if s.host != nil && s.boot == it.boot {
-			c.crash(s, "killed", true)
+			c.crash(s, downcause.Killed, true)
 		}
 	case dueRoom:
 		if s.host != nil && s.boot == it.boot {

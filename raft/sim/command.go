@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -232,9 +233,9 @@ func (c *Cluster) carryOutAt(s *server, cmd *trace.Command, accident bool) {
 	switch cmd.Kind {
 	case trace.CommandKill:
 		if accident {
-			c.crash(s, "died", false)
+			c.crash(s, downcause.Died, false)
 		} else {
-			c.crash(s, "killed", true)
+			c.crash(s, downcause.Killed, true)
 		}
 	case trace.CommandStop:
 		c.stop(s)

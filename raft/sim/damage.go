@@ -3,6 +3,7 @@ package sim
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -37,9 +38,9 @@ func (c *Cluster) setDisk(s *server, set trace.Disk) {
 // diskFailed lets a write fail. A node whose log cannot be written stops for good; a snapshot of
 // the machine can be taken again.
 func (c *Cluster) diskFailed(s *server, it *item) {
-	d, why := &s.disk, "disk full"
+	d, why := &s.disk, downcause.DiskFull
 	if d.set.Failing {
-		why = "disk error"
+		why = downcause.DiskError
 	}
 	if it.kind == dueSnapshot {
 		d.stored = slices.DeleteFunc(d.stored, func(st storedSnapshot) bool {

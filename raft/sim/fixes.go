@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -58,9 +57,9 @@ func (s fixSet) text() string {
 
 	switch len(names) {
 	case 0:
-		return simaddress.NoFixes
+		return noFixes
 	case len(fixNames):
-		return simaddress.AllFixes
+		return allFixes
 	}
 	return strings.Join(names, "-")
 }
@@ -68,9 +67,9 @@ func (s fixSet) text() string {
 // parseFixes is the inverse of fixSet.text.
 func parseFixes(value string) (on fixSet, err error) {
 	switch value {
-	case simaddress.NoFixes:
+	case noFixes:
 		return on, nil
-	case simaddress.AllFixes:
+	case allFixes:
 		return fixSet{true, true, true, true, true}, nil
 	}
 

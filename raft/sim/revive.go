@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -79,9 +80,9 @@ func (c *Cluster) revive(s *server, d *Disk) bool {
 	if s.gone == "" {
 		return true
 	}
-	why := "wiped"
+	why := downcause.Wiped
 	if s.gone == damagedLog {
-		why = "damaged log"
+		why = downcause.DamagedLog
 	}
 	c.tell(trace.Supervisor, trace.EventID{}, trace.Crashed{Node: s.id, Why: why, Stays: true})
 	return false

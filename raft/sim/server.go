@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/rng"
@@ -158,7 +159,7 @@ func (c *Cluster) restart(s *server) {
 	} else if damage == trace.DamageLog {
 		s.gone = damagedLog
 		c.tell(trace.Supervisor, trace.EventID{},
-			trace.Crashed{Node: s.id, Why: "damaged log", Stays: true})
+			trace.Crashed{Node: s.id, Why: downcause.DamagedLog, Stays: true})
 	} else if err := c.start(s); err != nil {
 		c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: "broken",
 			Text:  fmt.Sprintf("%v cannot start: %v", s.id, err),
@@ -233,7 +234,7 @@ func (c *Cluster) wipe(s *server) {
 	s.host, s.paused, s.inbox, s.gone = nil, false, nil, "its disk was wiped"
 	old := s.id
 	c.tell(trace.Supervisor, trace.EventID{},
-		trace.Crashed{Node: old, Why: "wiped", Stays: true, Losing: uint32(losing)})
+		trace.Crashed{Node: old, Why: downcause.Wiped, Stays: true, Losing: uint32(losing)})
 	for i := range inbox {
 		if inbox[i].kind == dueDeliver {
 			c.happenAt(s, &inbox[i])
@@ -309,5 +310,5 @@ func (e env) Load(ref raft.SnapshotRef) ([]byte, error) {
 func (e env) Broken(b raft.Broken) {
 	e.c.tell(trace.Checker, trace.EventID{}, trace.Violation{Check: "broken", Text: b.Error(),
 		Nodes: []raft.NodeID{e.id}})
-	e.c.crash(e.c.server(e.id), "broken", true)
+	e.c.crash(e.c.server(e.id), downcause.Broken, true)
 }

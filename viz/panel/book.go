@@ -29,6 +29,10 @@ type Book struct {
 	coverage   coverage
 	yours      *receipts.Log // nil until Attribute is called
 
+	// toVisitor is the newest sentence about a client, in the second person. Only Write has the
+	// state that the sentence needs, and only Attribute knows whether the client is the visitor.
+	toVisitor string
+
 	// These are used only for a live cluster and its recordings.
 	history      eventHistory
 	traffic      traffic
@@ -81,7 +85,12 @@ func (b *Book) Write(k uint64, ev *trace.Event, before *trace.State) {
 	if icon == "" {
 		return
 	}
-	text, section := b.sentence(ev, before)
+	voice := eventtext.VoiceOf(&b.header)
+	text, section := eventtext.Sentence(ev, before, voice)
+	if _, ok := ev.Body.(trace.Returned); ok { // an Invoked has no icon, and thus no row
+		voice.Visitor = true
+		b.toVisitor, _ = eventtext.Sentence(ev, before, voice)
+	}
 	try := attemptOf(ev, text)
 	if r := b.repeats(try); r != nil {
 		if len(r.again) < maxRepeats {

@@ -3,6 +3,7 @@ package panel
 import (
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/text/wordlist"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -21,17 +22,17 @@ const printIcon = "print"
 // classOf gives the bit of the class of message that a sign belongs to; 0 for what always shows.
 func classOf(icon string) uint32 {
 	switch icon {
-	case "append", "commit":
+	case eventicon.Append, eventicon.Commit:
 		return 1 << trace.ClassAppend
-	case "preVote":
+	case eventicon.PreVote:
 		return 1 << trace.ClassPreVote
-	case "vote":
+	case eventicon.Vote:
 		return 1 << trace.ClassVote
-	case "snapshot":
+	case eventicon.Snapshot:
 		return 1 << trace.ClassSnapshot
-	case "transfer":
+	case eventicon.Transfer:
 		return 1 << trace.ClassTransfer
-	case "client":
+	case eventicon.Client:
 		return HiddenClients
 	case printIcon:
 		return HiddenPrints

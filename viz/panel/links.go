@@ -69,7 +69,7 @@ func (b *Book) link(k uint64, ev *trace.Event, set trace.LinkSet, before *trace.
 	if set.Link.Fault() != "" {
 		row.Icon = eventicon.Cut
 	}
-	row.Text, row.Section = eventtext.Sentence(ev, before)
+	row.Text, row.Section = eventtext.Sentence(ev, before, eventtext.VoiceOf(&b.header))
 	b.add(row)
 
 	if rewires {

@@ -4,6 +4,7 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/status"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/internal/text/verbatim"
 	"github.com/raftarium/raftarium/internal/traces/framing/denial"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
@@ -116,10 +117,10 @@ func restartable(h *trace.Header, n *assessment.Server) (bool, string) {
 	case n.Disk.Volatile:
 		return false, n.ID.String() + " kept its data only in memory, and lost it when it was " +
 			"killed, so it cannot return; a new server can replace it, first as a learner"
-	case n.Cause == "wiped":
+	case n.Cause == downcause.Wiped:
 		return false, n.ID.String() + " lost its disk and with it its vote; a new server " +
 			"replaces it, first as a learner"
-	case n.Cause == "damaged log":
+	case n.Cause == downcause.DamagedLog:
 		return false, n.ID.String() + " cannot start because its log is damaged; when its disk " +
 			"is wiped, a new server replaces it"
 	}

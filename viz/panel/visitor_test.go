@@ -179,11 +179,4 @@ func TestEventsAttributeARetriedWriteToTheVisitor(t *testing.T) {
 		}
 		rest = after
 	}
-	got := addressVisitor("Client 1 learns that its request was refused", 1)
-	if got != "You learn that your request was refused" {
-		t.Errorf("a request without a description: %q", got)
-	}
-	if other := "Client 12 asks S1: x = 7"; addressVisitor(other, 1) != other {
-		t.Error("another client is addressed as the visitor")
-	}
 }

@@ -1,6 +1,7 @@
 package player
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -73,13 +74,13 @@ func (h *hunt) came(ev *trace.Event, was, now *seen) (set came) {
 	u, sign := &h.until, eventtext.Icon(ev)
 	if u.Node == 0 || u.Node == ev.ID.Node {
 		set = cameNamed(sign) & (cameLeader | cameTruncate | cameViolation)
-		if now.commit > was.commit && (sign == "commit" || u.Node != 0) {
+		if now.commit > was.commit && (sign == eventicon.Commit || u.Node != 0) {
 			set = h.commits(sign, was, now)
 		}
 	}
 	fault := was.up && !now.up
 	if u.Node == 0 {
-		fault = sign == "cut" || sign == "kill" || ev.Body.Kind() == trace.KindPaused
+		fault = sign == eventicon.Cut || sign == eventicon.Kill || ev.Body.Kind() == trace.KindPaused
 	}
 	if fault && !(u.Back && ev.At == h.from) {
 		set |= cameFault
@@ -101,7 +102,7 @@ func (h *hunt) commits(sign string, was, now *seen) (set came) {
 	if was.commit < now.config && now.config <= now.commit {
 		set |= cameConfig
 	}
-	if was.settled < now.own && sign == "commit" {
+	if was.settled < now.own && sign == eventicon.Commit {
 		set |= cameAble
 	}
 	return set

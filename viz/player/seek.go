@@ -60,7 +60,7 @@ func (by By) ends(ev *trace.Event) bool {
 		k := ev.Body.Kind()
 		return k == trace.KindDelivered || k == trace.KindDropped
 	}
-	return eventtext.Icon(ev) != ""
+	return eventtext.HasIcon(ev)
 }
 
 // stepping is a step forward that a driven source has to make first.

@@ -3,6 +3,7 @@ package player
 import (
 	"math"
 
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
@@ -125,7 +126,7 @@ func (p *Player) notable() (found bool) {
 	waits := !led(p.cursor.State())
 	for k = max(k, p.line.First()); k < end; k++ {
 		ev, ok := p.line.Event(k)
-		if icon := eventtext.Icon(&ev); ok && icon != "" && !(waits && icon == "client") {
+		if icon := eventtext.Icon(&ev); ok && icon != "" && !(waits && icon == eventicon.Client) {
 			return true
 		}
 	}

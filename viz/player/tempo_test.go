@@ -5,9 +5,9 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
+	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
@@ -17,7 +17,7 @@ const frame = 16 * ms
 // its election.
 func watched(t *testing.T, uri string) *Player {
 	t.Helper()
-	c, err := branch.OpenIn(simaddress.Typed(uri), nil)
+	c, err := branch.OpenIn(sim.TypedAddress(uri), nil)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,9 +15,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/runs/export"
 	"github.com/raftarium/raftarium/internal/runs/whatif"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
@@ -47,7 +47,7 @@ func (k *kit) open(uri string) (trace.Source, error) {
 		if strings.Contains(uri, "store=moment") {
 			return k.begin(uri)
 		}
-		r, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
+		r, err := branch.OpenIn(sim.TypedAddress(uri), mutant.Break)
 		if err != nil {
 			return nil, err // not r, which would be a source that is nil
 		}
@@ -120,7 +120,7 @@ func (k *kit) take(file js.Value) {
 		h := k.recording.Header()
 		about["lost"], about["kind"] = k.recording.Lost(), h.Kind.String()
 		if h.Fresh() && h.Engine != trace.LabEngine && strings.HasPrefix(h.URI, "sim:") {
-			about["run"] = simaddress.OfRecording(h.URI, k.recording.Events().Next)
+			about["run"] = sim.RecordedAddress(h.URI, k.recording.Events().Next)
 		}
 	}
 	js.Global().Call("postMessage", map[string]any{"about": about})

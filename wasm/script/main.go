@@ -11,9 +11,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/learn/lesson"
 	"github.com/raftarium/raftarium/internal/learn/script"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/mutant"
+	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/wasm/worker"
 )
@@ -21,7 +21,7 @@ import (
 func main() { worker.Serve(open, respond) }
 
 func open(uri string) (trace.Source, error) {
-	r, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
+	r, err := branch.OpenIn(sim.TypedAddress(uri), mutant.Break)
 	if err != nil {
 		return nil, err // not r, which would be a non-nil interface
 	}

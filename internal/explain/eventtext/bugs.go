@@ -1,16 +1,14 @@
-// Package ruleoff removes the reasons that a bug makes untrue from the sentences about events.
-//
-// A core with a bug of package raft/mutant records the same notes as a correct one, and package
-// internal/traces/world explains each note with the rule that normally leads to it. The events cannot record
-// the difference, because that would change the event hashes that share links verify.
-package ruleoff
+package eventtext
+
+// A core with a bug of package raft/mutant records the same notes as a correct one, and a sentence
+// explains each note with the rule that normally leads to it. The events cannot record the
+// difference, because that would change the event hashes that share links verify. This file lists
+// the reasons that each bug makes untrue.
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/raft/trace"
 )
 
 // decision selects notes by kind and reason. WhyNone matches every reason.
@@ -45,23 +43,13 @@ var unexplained = []struct {
 	{[]decision{{raft.NoteCreated, raft.WhyJointLeft}}, []string{"joint-left-early"}},
 }
 
-// Trim returns text, the sentence about ev, without its reason if the given bug has switched off
-// the rule that the reason cites. bug is "" in a run with the correct rules.
-func Trim(bug string, ev *trace.Event, text string) string {
-	if decided, ok := ev.Body.(trace.Decided); ok && Affects(bug, &decided.Note) {
-		text, _, _ = strings.Cut(text, ": ")
-		text, _, _ = strings.Cut(text, ", because ")
-	}
-	return text
-}
-
-// Affects reports whether the given bug can make the reason or the count in a note untrue.
-func Affects(bug string, n *raft.Note) bool {
+// Distrusts reports whether the voice's bug can make the reason or the count in a note untrue.
+func (v Voice) Distrusts(n *raft.Note) bool {
 	matches := func(d decision) bool {
 		return d.kind == n.Kind && (d.why == raft.WhyNone || d.why == n.Why)
 	}
 	for _, row := range unexplained {
-		if slices.Contains(row.bugs, bug) && slices.ContainsFunc(row.decisions, matches) {
+		if slices.Contains(row.bugs, v.Bug) && slices.ContainsFunc(row.decisions, matches) {
 			return true
 		}
 	}

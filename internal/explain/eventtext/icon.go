@@ -1,15 +1,15 @@
 package eventtext
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Icon gives the name of the sign that stands before an event in a list: preVote, vote, leader,
-// append, commit, cut, heal, kill, restart, pause, client, snapshot, down, violation, follower,
-// learner, config, transfer, doubt, hand, truncate, late or heartbeat. It is empty for what happens
-// all the time and only fills lists: heartbeats, time-outs, saves, acknowledgements.
+// Icon gives the name of the sign that stands before an event in a list: a constant of package
+// eventicon. It is empty for what happens all the time and only fills lists: heartbeats, time-outs,
+// saves, acknowledgements.
 func Icon(ev *trace.Event) string { return IconIn(ev, nil) }
 
 // HasIcon reports whether an event has an icon, and thus a row in a list of events.
@@ -25,60 +25,60 @@ func IconIn(ev *trace.Event, s *trace.State) string {
 		fromLab := ev.How == trace.Inferred || ev.How == trace.Sampled && b.Note.LogTerm != 0
 		if fromLab && b.Note.Kind == raft.NoteCommitAdvanced && me != nil &&
 			me.Role == raft.Leader {
-			return "commit" // an inferred note need not say that a majority was counted
+			return eventicon.Commit // an inferred note need not say that a majority was counted
 		}
 		return noteIcon(&b.Note, me)
 	case trace.LinkSet:
 		switch {
 		case b.Link.Cut:
-			return "cut"
+			return eventicon.Cut
 		case s == nil || facts.Link(s, b.From, b.To).Cut:
-			return "heal"
+			return eventicon.Heal
 		}
 	case trace.Started, trace.NewHistory:
-		return "restart"
+		return eventicon.Restart
 	case trace.Crashed, trace.Stopped, trace.SaveFailed:
-		return "kill"
+		return eventicon.Kill
 	case trace.DiskSet:
 		if b.Disk != (trace.Disk{}) {
-			return "down"
+			return eventicon.Down
 		}
-		return "heal"
+		return eventicon.Heal
 	case trace.ClockSet:
 		if b.Clock != (trace.NodeClock{}) {
-			return "down"
+			return eventicon.Down
 		}
-		return "heal"
+		return eventicon.Heal
 	case trace.SettingChanged:
-		return "hand"
+		return eventicon.Hand
 	case trace.Paused, trace.Resumed:
-		return "pause"
+		return eventicon.Pause
 	case trace.Loaded:
-		return "snapshot"
+		return eventicon.Snapshot
 	case trace.Dropped, trace.Duplicated, trace.Rescheduled:
 		if byHand(ev, s) {
-			return "hand"
+			return eventicon.Hand
 		}
 	case trace.Silent:
 		if n := facts.Node(s, b.Node); factOf(n, trace.FactReported) == trace.ReportedInactive {
 			return "" // the leader's report has its own line
 		} else if facts.NotVisible(n) {
-			return "follower" // a neutral sign, because this is no fault of the server
+			return eventicon.Follower // a neutral sign, because this is no fault of the server
 		}
-		return "down"
+		return eventicon.Down
 	case trace.Measured:
 		if _, is := newAlarm(&b, s); is || reportedInactive(&b) {
-			return "down"
+			return eventicon.Down
 		}
 	case trace.Violation:
-		return "violation"
+		return eventicon.Violation
 	case trace.Requested:
 		if b.Request.None() {
-			return "client"
+			return eventicon.Client
 		}
 	case trace.Returned:
 		if b.Outcome == raft.OutcomeUnknown || b.Outcome == raft.OutcomeRefused && !b.Retry {
-			return "client"
+			return eventicon.Client
 		}
 	}
 	return ""
@@ -91,57 +91,57 @@ func noteIcon(n *raft.Note, me *trace.NodeState) string {
 		return followerIcon(n, me)
 	case raft.NoteBecameLearner:
 		if n.Peer != 0 || me == nil || me.Role != raft.Learner {
-			return "learner"
+			return eventicon.Learner
 		}
 	case raft.NoteConfigured:
 		if n.Why != raft.WhyStarted { // as it was before
-			return "config"
+			return eventicon.Config
 		}
 	case raft.NoteCatchUp, raft.NoteChangeRefused:
-		return "config"
+		return eventicon.Config
 	case raft.NoteTransferBegun, raft.NoteTransferSent, raft.NoteTransferEnded:
-		return "transfer"
+		return eventicon.Transfer
 	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
 		raft.NoteCautious:
-		return "doubt"
+		return eventicon.Doubt
 	case raft.NoteSlow:
 		if n.Left == 0 {
-			return "heal"
+			return eventicon.Heal
 		}
-		return "late"
+		return eventicon.Late
 	case raft.NoteTimeoutChanged, raft.NoteQuiesced, raft.NoteUnquiesced:
-		return "heartbeat"
+		return eventicon.Heartbeat
 	case raft.NoteBecamePreCand:
-		return "preVote"
+		return eventicon.PreVote
 	case raft.NoteBecameCandidate:
-		return "vote"
+		return eventicon.Vote
 	case raft.NoteVoteGranted, raft.NoteVoteRefused:
 		if n.Pre {
-			return "preVote"
+			return eventicon.PreVote
 		}
-		return "vote"
+		return eventicon.Vote
 	case raft.NoteBecameLeader:
-		return "leader"
+		return eventicon.Leader
 	case raft.NoteQuorumLost:
-		return "down"
+		return eventicon.Down
 	case raft.NoteStopped:
-		return "kill"
+		return eventicon.Kill
 	case raft.NoteCreated:
 		if n.Why == raft.WhyProposed {
-			return "client"
+			return eventicon.Client
 		}
-		return "append"
+		return eventicon.Append
 	case raft.NoteAppendRefused:
-		return "append"
+		return eventicon.Append
 	case raft.NoteTruncated:
-		return "truncate"
+		return eventicon.Truncate
 	case raft.NoteCommitAdvanced:
 		if n.Why == raft.WhyQuorumSaved {
-			return "commit"
+			return eventicon.Commit
 		}
 	case raft.NoteSnapshotOffered, raft.NoteSnapshotInstalled, raft.NoteCompacted,
 		raft.NoteSnapshotTaken:
-		return "snapshot"
+		return eventicon.Snapshot
 	}
 	return ""
 }
@@ -149,16 +149,16 @@ func noteIcon(n *raft.Note, me *trace.NodeState) string {
 func followerIcon(n *raft.Note, me *trace.NodeState) string {
 	switch {
 	case n.Peer != 0:
-		return "follower"
+		return eventicon.Follower
 	case me == nil:
 		if n.Why == raft.WhyHigherTerm {
 			return ""
 		}
-		return "down"
+		return eventicon.Down
 	case me.Role == raft.Leader:
-		return "down"
+		return eventicon.Down
 	case me.Role == raft.Follower:
 		return ""
 	}
-	return "follower"
+	return eventicon.Follower
 }

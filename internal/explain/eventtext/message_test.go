@@ -144,7 +144,7 @@ func TestCarried(t *testing.T) {
 		Body: &raft.ReadIndex{}}}}
 	want := "sends S2: which entry must be applied before a read is answered? (seen only when it " +
 		"was received)"
-	if got, _ := eventtext.Sentence(&ev, nil); got != want {
+	if got, _ := eventtext.Sentence(&ev, nil, eventtext.Voice{}); got != want {
 		t.Errorf("of a send that was inferred it says\n%s", got)
 	}
 }

@@ -19,7 +19,16 @@ import (
 // left off; without a subject it is a whole sentence. s is the state just before the event, and
 // adds detail; it may be nil, and the state just behind the event does less well but says nothing
 // wrong.
-func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
+func Sentence(ev *trace.Event, s *trace.State, v Voice) (text, section string) {
+	text, section = eventText(ev, s, v)
+	if v.Forwards && mayForward(ev) {
+		text += "; it may forward the request to the leader"
+	}
+	return text, section
+}
+
+// eventText chooses the words for an event by its kind.
+func eventText(ev *trace.Event, s *trace.State, v Voice) (text, section string) {
 	switch b := ev.Body.(type) {
 	case trace.Decided:
 		if ev.How == trace.Sampled {
@@ -28,12 +37,12 @@ func Sentence(ev *trace.Event, s *trace.State) (text, section string) {
 		if ev.How == trace.Inferred {
 			return inferredText(ev.ID.Node, &b.Note), sectionOf(&b.Note, facts.Node(s, ev.ID.Node))
 		}
-		return decidedText(ev, &b.Note, s), sectionOf(&b.Note, facts.Node(s, ev.ID.Node))
+		return decidedText(ev, &b.Note, s, v), sectionOf(&b.Note, facts.Node(s, ev.ID.Node))
 	case trace.Sent, trace.Delivered, trace.Dropped, trace.Duplicated, trace.Rescheduled,
 		trace.Flow:
 		return carriedText(ev, s), ""
 	case trace.Invoked, trace.Requested, trace.Answered, trace.Returned:
-		return clientText(ev, s), ""
+		return clientText(ev, s, v), ""
 	case trace.Violation:
 		return b.Text, b.Section
 	case trace.LinkSet:
@@ -93,12 +102,16 @@ func Subject(ev *trace.Event) raft.NodeID {
 	return 0
 }
 
-// Line tells an event in one line: its time, its server, its sentence, the section.
-func Line(ev *trace.Event) string { return LineIn(ev, nil) }
-
-// LineIn is Line with the detail that the state just before the event adds.
-func LineIn(ev *trace.Event, s *trace.State) string {
-	text, section := Sentence(ev, s)
+// Line tells an event in one line: its time, its server, its sentence, the section. s and v are as
+// for Sentence. If the sentence omits its reason, the line also omits the section of that rule.
+func Line(ev *trace.Event, s *trace.State, v Voice) string {
+	text, section := Sentence(ev, s, v)
+	if v.Bug != "" {
+		v.Bug = ""
+		if withReason, _ := Sentence(ev, s, v); withReason != text {
+			section = ""
+		}
+	}
 	who := ""
 	if id := Subject(ev); id != 0 {
 		who = id.String()
@@ -158,26 +171,26 @@ func logUpTo(last raft.Index) string {
 func crashedText(b *trace.Crashed, n *trace.NodeState) string {
 	text, back := "crashes", b.Stays
 	switch b.Why {
-	case "killed":
+	case downcause.Killed:
 		text, back = "is killed", false
-	case "died":
+	case downcause.Died:
 		text = "dies"
-	case "power lost":
+	case downcause.PowerLost:
 		text = "loses power"
-	case "disk error":
+	case downcause.DiskError:
 		text = "stops because its disk has failed"
-	case "damaged log":
+	case downcause.DamagedLog:
 		text, back = "cannot start because its log is damaged", false
-	case "wiped":
+	case downcause.Wiped:
 		text, back = "loses its disk with all data", false
 		if n != nil && n.Store == "memory" {
 			text = "is down permanently and has lost its data, which was in memory"
 		}
 	case downcause.DataLost:
 		text, back = "cannot return, because its log files are missing", false
-	case "removed":
+	case downcause.Removed:
 		text, back = "is no longer a member of the cluster", false
-	case "broken":
+	case downcause.Broken:
 		text, back = "is stopped because an invariant is broken", false
 	}
 	switch {

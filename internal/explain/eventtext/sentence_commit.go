@@ -38,7 +38,7 @@ func stands(r *trace.Request, me *trace.NodeState) bool {
 
 // committedText tells of a commit: how far, and on whose word or disks. Only a leader that counts
 // commits; others learn what is committed, and so does a new leader of the entries before its own.
-func committedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
+func committedText(n *raft.Note, s *trace.State, me *trace.NodeState, v Voice) string {
 	from := raft.Index(1)
 	if me != nil {
 		from = min(me.Commit+1, n.Index)
@@ -51,10 +51,10 @@ func committedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	case n.Why != raft.WhyQuorumSaved:
 		return fmt.Sprintf("knows that %s: %s", areCommitted(from, n.Index), n.Why)
 	case me == nil:
-		return fmt.Sprintf("commits entries up to %d: they are saved on %s", n.Index,
-			ofAll(n.Count, s, me, "server", "servers"))
+		return v.reasoned(n, fmt.Sprintf("commits entries up to %d", n.Index),
+			"they are saved on "+ofAll(n.Count, s, me, "server", "servers"))
 	}
-	return countedText(n, s, me, from)
+	return countedText(n, s, me, from, v)
 }
 
 // areCommitted says that entries are committed.
@@ -67,7 +67,8 @@ func areCommitted(from, to raft.Index) string {
 
 // countedText tells of a commit by counting. It says only what is so: a leader with a wrong rule
 // may count what nobody has, and what it may not count.
-func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.Index) string {
+func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.Index,
+	v Voice) string {
 	who := savedOn(me, n.Index)
 	where := ofAll(n.Count, s, me, "server", "servers")
 	text := "commits " + entries(from, n.Index)
@@ -85,27 +86,27 @@ func countedText(n *raft.Note, s *trace.State, me *trace.NodeState, from raft.In
 		own = me.Log.Runs[i].From
 	}
 	r := requestAt(s, me.ID, n.Index)
+	why := "it is from this term and saved on " + where
 	switch lacks := lacking(s, who, n.Index, n.LogTerm); {
 	case len(lacks) == 1:
-		return fmt.Sprintf("%s: it counts %s, but %s is not known to have saved entry %d", text,
-			where, wordlist.Servers(lacks), n.Index)
+		why = fmt.Sprintf("it counts %s, but %s is not known to have saved entry %d", where,
+			wordlist.Servers(lacks), n.Index)
 	case len(lacks) > 1:
-		return fmt.Sprintf("%s: it counts %s, but %s are not known to have saved entry %d", text,
-			where, namesOrCount(lacks), n.Index)
+		why = fmt.Sprintf("it counts %s, but %s are not known to have saved entry %d", where,
+			namesOrCount(lacks), n.Index)
 	case n.LogTerm != 0 && n.LogTerm != me.Term:
-		return fmt.Sprintf("%s: entry %d is saved on %s, but it is from term %d, and the current "+
-			"term is %d",
-			text, n.Index, where, n.LogTerm, me.Term)
+		why = fmt.Sprintf("entry %d is saved on %s, but it is from term %d, and the current "+
+			"term is %d", n.Index, where, n.LogTerm, me.Term)
 	case from < own && own <= n.Index:
-		return fmt.Sprintf("commits %s, and now knows that %s: entry %d is from this term and "+
-			"saved on %s", entries(own, n.Index), areCommitted(from, own-1), n.Index, where)
+		text = fmt.Sprintf("commits %s, and now knows that %s", entries(own, n.Index),
+			areCommitted(from, own-1))
+		why = fmt.Sprintf("entry %d is from this term and saved on %s", n.Index, where)
 	case from < n.Index:
-		return fmt.Sprintf("%s: they are saved on %s", text, where)
+		why = "they are saved on " + where
 	case r != nil && r.Index == n.Index:
-		return fmt.Sprintf("%s: %s is saved on %s",
-			text, status.Command(r.Op, r.Key, r.Value), where)
+		why = fmt.Sprintf("%s is saved on %s", status.Command(r.Op, r.Key, r.Value), where)
 	}
-	return fmt.Sprintf("%s: it is from this term and saved on %s", text, where)
+	return v.reasoned(n, text, why)
 }
 
 // savedOn gives the servers of which a leader knows that they have saved the log up to an index.

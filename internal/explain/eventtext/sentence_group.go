@@ -90,7 +90,7 @@ func configText(p raft.Packed) string {
 }
 
 // readText tells how a read is proven.
-func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
+func readText(n *raft.Note, s *trace.State, me *trace.NodeState, v Voice) string {
 	switch n.Kind {
 	case raft.NoteReadBegun:
 		return fmt.Sprintf("accepts a read as of entry %d, and asks the others whether it still "+
@@ -99,19 +99,8 @@ func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 		return fmt.Sprintf("may answer reads for %s without asking the others: a majority "+
 			"answered round %d", status.Span(n.Left), n.Round)
 	case raft.NoteReadConfirmed:
-		if n.Why == raft.WhyLease {
-			return fmt.Sprintf("allows a read as of entry %d: its lease lasts another %s", n.Index,
-				status.Span(n.Left))
-		}
-		if isJoint(me) {
-			return fmt.Sprintf("allows a read as of entry %d: both majorities have confirmed that "+
-				"it still leads", n.Index)
-		}
-		if n.Count == 0 { // etcd's engine does not report the count
-			return fmt.Sprintf("allows a read as of entry %d: %s", n.Index, raft.WhyQuorumAnswered)
-		}
-		return fmt.Sprintf("allows a read as of entry %d: %s have confirmed that it still leads",
-			n.Index, ofAll(n.Count, s, me, "server", "servers"))
+		return v.reasoned(n, fmt.Sprintf("allows a read as of entry %d", n.Index),
+			readProof(n, s, me))
 	}
 	if n.Why == raft.WhyNotLeader && n.Peer != 0 {
 		return fmt.Sprintf("refuses a read: it follows %v", n.Peer)
@@ -119,21 +108,35 @@ func readText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 	return "refuses a read: " + n.Why.String()
 }
 
+// readProof says why a leader may answer a read.
+func readProof(n *raft.Note, s *trace.State, me *trace.NodeState) string {
+	switch {
+	case n.Why == raft.WhyLease:
+		return "its lease lasts another " + status.Span(n.Left)
+	case isJoint(me):
+		return "both majorities have confirmed that it still leads"
+	case n.Count == 0: // etcd's engine does not report the count
+		return raft.WhyQuorumAnswered.String()
+	}
+	return ofAll(n.Count, s, me, "server", "servers") + " have confirmed that it still leads"
+}
+
 // transferText tells of the handing over of leadership.
-func transferText(n *raft.Note) string {
+func transferText(n *raft.Note, v Voice) string {
 	switch n.Kind {
 	case raft.NoteTransferBegun:
-		text := fmt.Sprintf("hands over leadership to %v: it accepts no writes, and waits until "+
-			"%v has entry %d", n.Peer, n.Peer, n.Index)
-		switch n.Why {
-		case raft.WhyPreferred:
-			text += "; " + n.Why.String()
-		case raft.WhySlowDisk:
-			text += "; its own disk is much slower than the disks of a majority"
-		case raft.WhySlowMachine:
-			text += "; its own state machine has been behind that of another voter for too long"
+		why := fmt.Sprintf("it accepts no writes, and waits until %v has entry %d", n.Peer, n.Index)
+		switch {
+		case n.Why == raft.WhyPreferred:
+			why += "; " + n.Why.String()
+		case n.Why == raft.WhySlowDisk && v.RealServer:
+			why += "; it saves entries much more slowly than a majority"
+		case n.Why == raft.WhySlowDisk:
+			why += "; its own disk is much slower than the disks of a majority"
+		case n.Why == raft.WhySlowMachine:
+			why += "; its own state machine has been behind that of another voter for too long"
 		}
-		return text
+		return v.reasoned(n, fmt.Sprintf("hands over leadership to %v", n.Peer), why)
 	case raft.NoteTransferSent:
 		return fmt.Sprintf("tells %v to start an election now: both logs end with entry %d", n.Peer,
 			n.Index)

@@ -15,7 +15,7 @@ func TestAnInferredDecisionIsMarkedAndHasNoReason(t *testing.T) {
 		ev := trace.Event{ID: trace.EventID{Node: 1, Boot: 1, N: 1}, How: trace.Inferred,
 			Body: trace.Decided{Note: raft.Note{Kind: kind, Why: raft.WhyElectionTimeout, Term: 2,
 				Peer: 3, From: 4, To: 4, Index: 4}}}
-		text, _ := eventtext.Sentence(&ev, &trace.State{})
+		text, _ := eventtext.Sentence(&ev, &trace.State{}, eventtext.Voice{})
 		if !strings.HasSuffix(text, " (inferred)") || strings.Contains(text, "timeout") ||
 			strings.Contains(text, "because") {
 			t.Errorf("%v: %q", kind, text)
@@ -26,7 +26,7 @@ func TestAnInferredDecisionIsMarkedAndHasNoReason(t *testing.T) {
 func TestAPrintedLineBelongsToItsServerAndChangesNoState(t *testing.T) {
 	ev := trace.Event{ID: trace.EventID{Node: trace.Supervisor, Boot: 1, N: 1},
 		Body: trace.Printed{Node: 2, Text: "\x1b[32mlog is [1 1]\x1b[0m"}}
-	if got, want := eventtext.Line(&ev), "  0.000 s  S2  prints: log is [1 1]"; got != want {
+	if got, want := eventtext.Line(&ev, nil, eventtext.Voice{}), "  0.000 s  S2  prints: log is [1 1]"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	var s trace.State
@@ -45,7 +45,7 @@ func TestAnAnswerWithoutAReasonOrIndexMentionsNone(t *testing.T) {
 		"sends S2: no, not after entry 3": trace.Sent{Message: raft.Message{To: 2,
 			Body: &raft.AppendEntriesReply{Rejected: 3}}},
 	} {
-		if got, _ := eventtext.Sentence(&trace.Event{Body: body}, nil); got != want {
+		if got, _ := eventtext.Sentence(&trace.Event{Body: body}, nil, eventtext.Voice{}); got != want {
 			t.Errorf("got %q, want %q", got, want)
 		}
 	}

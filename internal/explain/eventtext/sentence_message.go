@@ -3,7 +3,6 @@ package eventtext
 import (
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
@@ -298,108 +297,4 @@ func message(s *trace.State, id trace.EventID) string {
 		return fmt.Sprintf("The %s from %v to %v", thing(m), m.From, m.To)
 	}
 	return fmt.Sprintf("Message %d from %v", id.N, id.Node)
-}
-
-// clientText tells of a client's request.
-func clientText(ev *trace.Event, s *trace.State) string {
-	switch b := ev.Body.(type) {
-	case trace.Invoked:
-		return fmt.Sprintf("%s asks %v: %s", clientName(b.Client), b.Node,
-			status.Command(b.Op, b.Key, b.Value))
-	case trace.Requested:
-		return "receives the request: " + status.Command(b.Op, b.Key, b.Value)
-	case trace.Answered:
-		r := findOrNil(s, b.Request)
-		if r != nil && r.Op == "get" && b.Outcome == raft.OutcomeOK && b.Index > 0 {
-			return fmt.Sprintf("answers %s from its state machine, which includes entry %d",
-				status.Command(r.Op, r.Key, r.Value), b.Index)
-		}
-		return answeredText(&b, request(s, b.Request))
-	case trace.Returned:
-		r := findOrNil(s, b.Request)
-		b.Retry = b.Retry && (r == nil || receipts.MayRetry(r.Op, &b))
-		return returnedText(&b, request(s, b.Request), r != nil && r.Op == "get")
-	}
-	return ""
-}
-
-// request gives what was asked for, or "the request".
-func request(s *trace.State, id trace.EventID) string {
-	if r := findOrNil(s, id); r != nil {
-		return status.Command(r.Op, r.Key, r.Value)
-	}
-	return "its request"
-}
-
-// findOrNil finds a request; nil where there is none, or no state.
-func findOrNil(s *trace.State, id trace.EventID) *trace.Request {
-	if s == nil {
-		return nil
-	}
-	return world.FindRequest(s, id)
-}
-
-// answeredText tells what a server answers.
-func answeredText(b *trace.Answered, what string) string {
-	switch b.Outcome {
-	case raft.OutcomeOK:
-		if b.Index == 0 {
-			return "answers ok: " + what
-		}
-		return fmt.Sprintf("answers ok: %s is committed as entry %d", what, b.Index)
-	case raft.OutcomeRefused:
-		if b.Why == raft.WhyNotLeader && b.Leader != 0 {
-			return fmt.Sprintf("refuses %s: it follows %v", what, b.Leader)
-		}
-		return withReason(fmt.Sprintf("refuses %s", what), b.Why)
-	}
-	return withReason(fmt.Sprintf("answers that the outcome of %s is unknown", what), b.Why)
-}
-
-// withReason appends a reason to a sentence. Other programs may report none.
-func withReason(text string, why raft.Reason) string {
-	if why == raft.WhyNone {
-		return text
-	}
-	return text + ": " + why.String()
-}
-
-// clientName returns the subject of a sentence about a client. The clients of real servers have no
-// numbers.
-func clientName(number uint32) string {
-	if number == 0 {
-		return "A client"
-	}
-	return fmt.Sprintf("Client %d", number)
-}
-
-// returnedText tells what a client learns: done, refused, or unknown, which is not refused.
-func returnedText(b *trace.Returned, what string, read bool) string {
-	who := clientName(b.Client)
-	text := fmt.Sprintf("%s gets no answer in time: the outcome of %s is unknown", who,
-		what)
-	switch {
-	case b.Outcome == raft.OutcomeOK && b.Value != "" && b.Index == 0:
-		text = fmt.Sprintf("%s gets its answer: %s returns %s", who, what, status.Data(b.Value))
-	case b.Outcome == raft.OutcomeOK && b.Value != "":
-		text = fmt.Sprintf("%s gets its answer: %s returns %s as of entry %d", who, what,
-			status.Data(b.Value), b.Index)
-	case b.Outcome == raft.OutcomeOK && b.Index == 0:
-		text = fmt.Sprintf("%s gets its answer: %s is done", who, what)
-	case b.Outcome == raft.OutcomeOK && read:
-		text = fmt.Sprintf("%s gets its answer: %s returns nothing as of entry %d", who,
-			what, b.Index)
-	case b.Outcome == raft.OutcomeOK:
-		text = fmt.Sprintf("%s gets its answer: %s is committed as entry %d", who, what,
-			b.Index)
-	case b.Outcome == raft.OutcomeRefused:
-		text = withReason(fmt.Sprintf("%s learns that %s was refused", who, what), b.Why)
-	case b.Why != raft.WhyNone:
-		text = fmt.Sprintf("%s learns that the outcome of %s is unknown: %s", who, what,
-			b.Why)
-	}
-	if b.Retry {
-		text += "; it may try again" // no event reports that a client gives up
-	}
-	return text
 }

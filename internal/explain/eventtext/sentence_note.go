@@ -1,6 +1,7 @@
 package eventtext
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
@@ -10,7 +11,7 @@ import (
 )
 
 // decidedText tells a decision of the core.
-func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
+func decidedText(ev *trace.Event, n *raft.Note, s *trace.State, v Voice) string {
 	me := facts.Node(s, ev.ID.Node)
 	if me != nil && !me.Known {
 		me = nil
@@ -19,17 +20,17 @@ func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
 	case raft.NoteTermAdvanced, raft.NoteBecameFollower, raft.NoteBecamePreCand,
 		raft.NoteBecameCandidate, raft.NoteBecameLeader, raft.NoteDeadlineSet, raft.NoteQuorumLost,
 		raft.NoteStopped:
-		return roleText(ev, n, s, me)
+		return roleText(ev, n, s, me, v)
 	case raft.NoteVoteGranted:
-		return grantedText(n, s, me)
+		return grantedText(n, s, me, v)
 	case raft.NoteVoteRefused:
-		return refusedText(ev, n, me)
+		return refusedText(ev, n, me, v)
 	case raft.NoteVoteCounted, raft.NoteVoteDenied:
 		return ballotText(ev, n, s, me)
 	case raft.NoteCreated:
-		return createdText(n, s, ev.ID.Node)
+		return createdText(n, s, ev.ID.Node, v)
 	case raft.NoteCommitAdvanced:
-		return committedText(n, s, me)
+		return committedText(n, s, me, v)
 	case raft.NoteSnapshotOffered, raft.NoteSnapshotProgress, raft.NoteSnapshotInstalled,
 		raft.NoteCompacted, raft.NoteSnapshotTaken:
 		return snapshotText(n)
@@ -40,21 +41,21 @@ func decidedText(ev *trace.Event, n *raft.Note, s *trace.State) string {
 	case raft.NoteConfigured, raft.NoteChangeRefused, raft.NoteCatchUp:
 		return groupText(n)
 	case raft.NoteReadBegun, raft.NoteReadConfirmed, raft.NoteReadRefused, raft.NoteLeaseHeld:
-		return readText(n, s, me)
+		return readText(n, s, me, v)
 	case raft.NoteTransferBegun, raft.NoteTransferSent, raft.NoteTransferEnded,
 		raft.NoteTransferRefused:
-		return transferText(n)
+		return transferText(n, v)
 	case raft.NoteDoubtful, raft.NoteTrusted, raft.NoteForgot, raft.NoteMemberForgot,
 		raft.NoteCautious:
 		return doubtText(n)
 	case raft.NoteSlow, raft.NoteTimeoutChanged, raft.NoteQuiesced, raft.NoteUnquiesced:
-		return timingText(ev.ID.Node, n)
+		return timingText(ev.ID.Node, n, v)
 	}
-	return logText(n, me)
+	return logText(n, me, v)
 }
 
 // roleText tells of terms, roles and time-outs.
-func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState) string {
+func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState, v Voice) string {
 	switch n.Kind {
 	case raft.NoteTermAdvanced:
 		if me != nil && me.Term < n.Term {
@@ -62,15 +63,16 @@ func roleText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState
 		}
 		return fmt.Sprintf("moves to term %d: %s", n.Term, n.Why)
 	case raft.NoteBecameFollower:
-		return followerText(n, me)
+		return followerText(n, me, v)
 	case raft.NoteBecamePreCand:
 		if me != nil && me.Role == raft.PreCandidate {
-			return fmt.Sprintf("asks again for pre-votes for term %d: it got %s", n.Term,
-				electorateFor(s, me).share(granted(me), ""))
+			return v.reasoned(n, fmt.Sprintf("asks again for pre-votes for term %d", n.Term),
+				"it got "+electorateFor(s, me).share(granted(me), ""))
 		}
-		return "asks whether the others would vote for it (pre-vote): " + sinceText(ev, n, me)
+		return v.reasoned(n, "asks whether the others would vote for it (pre-vote)",
+			sinceText(ev, n, me))
 	case raft.NoteBecameCandidate:
-		return candidateText(ev, n, s, me)
+		return candidateText(ev, n, s, me, v)
 	case raft.NoteBecameLeader:
 		return fmt.Sprintf("becomes leader of term %d with %s", n.Term, votesText(n, s, me, "vote"))
 	case raft.NoteDeadlineSet:
@@ -147,58 +149,58 @@ func sawWholeTimeout(me *trace.NodeState, expired raft.Time) bool {
 	return expired-me.DeadlineFrom >= timeout-timeout/10
 }
 
-func candidateText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState) string {
-	text := fmt.Sprintf("becomes a candidate in term %d: ", n.Term)
+func candidateText(ev *trace.Event, n *raft.Note, s *trace.State, me *trace.NodeState,
+	v Voice) string {
+	why := sinceText(ev, n, me)
 	switch {
 	case n.Why == raft.WhyPreVoteWon && me != nil && me.Pre && me.Role == raft.PreCandidate:
-		return fmt.Sprintf("%s%s would vote for it", text,
-			electorateFor(s, me).share(granted(me), ""))
+		why = electorateFor(s, me).share(granted(me), "") + " would vote for it"
 	case n.Why == raft.WhyElectionTimeout && me != nil && me.Role == raft.Candidate:
-		return fmt.Sprintf("%sit heard of no leader of term %d, and got %s", text, me.Term,
+		why = fmt.Sprintf("it heard of no leader of term %d, and got %s", me.Term,
 			electorateFor(s, me).share(granted(me), "votes"))
 	}
-	return text + sinceText(ev, n, me)
+	return v.reasoned(n, fmt.Sprintf("becomes a candidate in term %d", n.Term), why)
 }
 
-func followerText(n *raft.Note, me *trace.NodeState) string {
+func followerText(n *raft.Note, me *trace.NodeState, v Voice) string {
 	was := ""
 	if me != nil {
 		switch me.Role {
 		case raft.Leader:
-			was = "steps down as leader: " // its term has moved on already where that is the cause
+			was = "steps down as leader" // its term has moved on already where that is the cause
 			if n.Why != raft.WhyHigherTerm {
-				was = fmt.Sprintf("steps down as leader of term %d: ", me.Term)
+				was = fmt.Sprintf("steps down as leader of term %d", me.Term)
 			}
 		case raft.Candidate:
-			was = "stops being a candidate: "
+			was = "stops being a candidate"
 		case raft.PreCandidate:
-			was = "stops asking for pre-votes: "
+			was = "stops asking for pre-votes"
 		}
 	}
+	why := n.Why.String()
 	switch {
 	case me != nil && me.Role == raft.Learner: // etcd's engine reports this as finding a leader
 		return "becomes a voter"
+	case n.Why == raft.WhyLeaderFound && n.Peer != 0 && was != "":
+		why = fmt.Sprintf("it follows %v, the leader of term %d", n.Peer, n.Term)
+	case n.Why == raft.WhyLeaderFound && n.Peer != 0 && v.Distrusts(n):
+		return fmt.Sprintf("follows %v", n.Peer)
 	case n.Why == raft.WhyLeaderFound && n.Peer != 0:
-		if was != "" {
-			return fmt.Sprintf("%sit follows %v, the leader of term %d", was, n.Peer, n.Term)
-		}
 		return fmt.Sprintf("follows %v, because %v won the election of term %d", n.Peer, n.Peer,
 			n.Term)
 	case n.Why == raft.WhyHigherTerm && was != "" && me.Role != raft.Leader &&
 		me.SavedTerm == n.Term:
 		// The term is not new. etcd's engine reports this reason for every message that ends a
 		// campaign, and etcd gives up as soon as it cannot win.
-		return was + "too many voters have refused"
+		why = "too many voters have refused"
 	case n.Why == raft.WhyElectionTimeout && was != "": // etcd's engine names any timer this way
-		return was + raft.WhyNoQuorum.String()
+		why = raft.WhyNoQuorum.String()
 	case n.Why == raft.WhyHigherTerm && was != "":
-		return fmt.Sprintf("%sit has seen a higher term, %d", was, n.Term)
+		why = fmt.Sprintf("it has seen a higher term, %d", n.Term)
 	case n.Why == raft.WhyHigherTerm:
 		return fmt.Sprintf("is a follower in term %d and knows no leader yet", n.Term)
-	case was != "":
-		return was + n.Why.String()
 	}
-	return "steps down: " + n.Why.String()
+	return v.reasoned(n, cmp.Or(was, "steps down"), why)
 }
 
 func deadlineText(n *raft.Note) string {
@@ -213,7 +215,10 @@ func deadlineText(n *raft.Note) string {
 }
 
 // createdText tells of entries that a leader made, and what the client wanted.
-func createdText(n *raft.Note, s *trace.State, id raft.NodeID) string {
+func createdText(n *raft.Note, s *trace.State, id raft.NodeID, v Voice) string {
+	if v.Distrusts(n) {
+		return "appends " + entries(n.From, n.To)
+	}
 	if len(n.Entries) > 0 && n.Entries[0].Kind == raft.EntryConfig {
 		return configEntryText(n)
 	}
@@ -290,13 +295,13 @@ func retentionText(n *raft.Note) string {
 }
 
 // logText tells of the log and of replication.
-func logText(n *raft.Note, me *trace.NodeState) string {
+func logText(n *raft.Note, me *trace.NodeState, v Voice) string {
 	switch n.Kind {
 	case raft.NoteAppended:
 		return fmt.Sprintf("appends %s of term %d from %v",
 			entries(n.From, n.To), n.LogTerm, n.Peer)
 	case raft.NoteTruncated:
-		return truncatedText(n, me)
+		return truncatedText(n, me, v)
 	case raft.NoteAppendRefused:
 		// The note does not say whether the message had entries.
 		text := fmt.Sprintf("rejects %v's message, which builds on entry %d: ", n.Peer, n.Index)
@@ -341,7 +346,7 @@ func refusedTerm(n *raft.Note, me *trace.NodeState) raft.Term {
 
 // truncatedText tells of removed entries. The note has the term of the first one alone. The others
 // may be of later terms, which the log says as long as it has them.
-func truncatedText(n *raft.Note, me *trace.NodeState) string {
+func truncatedText(n *raft.Note, me *trace.NodeState, v Voice) string {
 	what, terms := entries(n.From, n.To), ""
 	if me != nil {
 		terms = termsOf(&me.Log, n.From, n.To)
@@ -352,7 +357,8 @@ func truncatedText(n *raft.Note, me *trace.NodeState) string {
 	case n.From == n.To:
 		what = fmt.Sprintf("%s of term %d", what, n.LogTerm)
 	}
-	return fmt.Sprintf("removes %s: its leader %v has a different entry %d", what, n.Peer, n.From)
+	return v.reasoned(n, "removes "+what,
+		fmt.Sprintf("its leader %v has a different entry %d", n.Peer, n.From))
 }
 
 func progressText(n *raft.Note) string {

@@ -8,11 +8,15 @@ import (
 )
 
 // timingText describes a note of server id about latency, timeouts or quiescence.
-func timingText(id raft.NodeID, n *raft.Note) string {
+func timingText(id raft.NodeID, n *raft.Note, v Voice) string {
+	isCauseUnknown := v.RealServer && (n.Why == raft.WhySlowDisk || n.Why == raft.WhySlowLink)
 	switch {
 	case n.Kind == raft.NoteTimeoutChanged:
-		return fmt.Sprintf("changes its election timeout to at least %s: %s", status.Span(n.Left),
-			n.Why)
+		text := "changes its election timeout to at least " + status.Span(n.Left)
+		if isCauseUnknown {
+			return text
+		}
+		return text + ": " + n.Why.String()
 	case n.Kind == raft.NoteQuiesced && n.Peer == id:
 		return "stops sending heartbeats: all servers have agreed to become quiescent"
 	case n.Kind == raft.NoteQuiesced:
@@ -20,6 +24,8 @@ func timingText(id raft.NodeID, n *raft.Note) string {
 			n.Peer)
 	case n.Kind == raft.NoteUnquiesced:
 		return "is no longer quiescent: " + n.Why.String()
+	case isCauseUnknown:
+		return waitText(n)
 	case n.Why == raft.WhySlowLink && n.Left == 0:
 		return fmt.Sprintf("reports that the link to %v is no longer slow", n.Peer)
 	case n.Why == raft.WhySlowLink:
@@ -29,4 +35,17 @@ func timingText(id raft.NodeID, n *raft.Note) string {
 		return "reports that its disk is no longer slow"
 	}
 	return fmt.Sprintf("reports a slow disk: fsync on %v takes %s", id, status.Span(n.Left))
+}
+
+// waitText describes a raft.NoteSlow without blaming a disk or a link.
+func waitText(n *raft.Note) string {
+	switch {
+	case n.Why == raft.WhySlowLink && n.Left == 0:
+		return fmt.Sprintf("gets prompt replies from %v again", n.Peer)
+	case n.Why == raft.WhySlowLink:
+		return fmt.Sprintf("waits %s for a reply from %v", status.Span(n.Left), n.Peer)
+	case n.Left == 0:
+		return "saves entries promptly again"
+	}
+	return fmt.Sprintf("takes %s to save an entry", status.Span(n.Left))
 }

@@ -12,11 +12,11 @@ import (
 
 // grantedText describes a granted vote. What the candidate's log holds is known from the state
 // as long as it stands: a candidate's log does not change.
-func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
+func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState, v Voice) string {
 	if !n.Pre {
 		if me != nil && me.Term == n.Term && me.Vote == n.Peer {
-			return fmt.Sprintf("votes for %v in term %d again: its first answer may have been lost",
-				n.Peer, n.Term)
+			return v.reasoned(n, fmt.Sprintf("votes for %v in term %d again", n.Peer, n.Term),
+				"its first answer may have been lost")
 		}
 		if me != nil && me.Term == n.Term && me.Vote != 0 {
 			return fmt.Sprintf("votes for %v in term %d, although it has already voted for %v",
@@ -30,7 +30,7 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 
 	text := fmt.Sprintf("would vote for %v in term %d", n.Peer, n.Term)
 	c := facts.Node(s, n.Peer)
-	if me == nil || !facts.Running(c) || c.Role != raft.PreCandidate {
+	if v.Distrusts(n) || me == nil || !facts.Running(c) || c.Role != raft.PreCandidate {
 		return text
 	}
 
@@ -49,11 +49,16 @@ func grantedText(n *raft.Note, s *trace.State, me *trace.NodeState) string {
 }
 
 // refusedText describes a refused vote, with the values that caused the refusal.
-func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState) string {
-	text := fmt.Sprintf("does not vote for %v in term %d: ", n.Peer, n.Term)
+func refusedText(ev *trace.Event, n *raft.Note, me *trace.NodeState, v Voice) string {
+	text := fmt.Sprintf("does not vote for %v in term %d", n.Peer, n.Term)
 	if n.Pre {
-		text = fmt.Sprintf("would not vote for %v in term %d: ", n.Peer, n.Term)
+		text = fmt.Sprintf("would not vote for %v in term %d", n.Peer, n.Term)
 	}
+	if v.Distrusts(n) {
+		return text
+	}
+
+	text += ": "
 	if me == nil {
 		return text + n.Why.String()
 	}

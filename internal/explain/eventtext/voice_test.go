@@ -1,10 +1,10 @@
-package latencytext_test
+package eventtext_test
 
 import (
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
-	"github.com/raftarium/raftarium/internal/explain/latencytext"
+	"github.com/raftarium/raftarium/internal/explain/status"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -23,9 +23,35 @@ func TestNoSentenceBlamesADiskOrALink(t *testing.T) {
 			Peer: 2, Index: 9},
 	} {
 		ev := &trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: note}}
-		text, _ := eventtext.Sentence(ev, nil)
-		if got := latencytext.WithoutCause(ev, text); got != want {
-			t.Errorf("%q became %q, want %q", text, got, want)
+		if got, _ := eventtext.Sentence(ev, nil, eventtext.VoiceOf(&trace.Header{Epoch: 1})); got != want {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestTheVisitorIsAddressed(t *testing.T) {
+	refused := trace.Returned{Client: 1, Outcome: raft.OutcomeRefused, Retry: true}
+	for _, test := range []struct {
+		body                   trace.Body
+		toBystander, toVisitor string
+	}{
+		{trace.Invoked{Client: 12, Node: 1, Op: "get", Key: "x"}, "Client 12 asks S1: ", "You ask S1: "},
+		{refused, "Client 1 learns that its request was refused; it may try again",
+			"You learn that your request was refused"},
+		{trace.Returned{Outcome: raft.OutcomeOK}, "A client gets its answer: its request is done",
+			"You get your answer: your request is done"},
+		{trace.Returned{Outcome: raft.OutcomeUnknown},
+			"A client gets no answer in time: the outcome of its request is unknown",
+			"You get no answer in time: the outcome of your request is unknown"},
+	} {
+		for isVisitor, want := range map[bool]string{false: test.toBystander, true: test.toVisitor} {
+			if asks, ok := test.body.(trace.Invoked); ok {
+				want += status.Command(asks.Op, asks.Key, asks.Value)
+			}
+			got, _ := eventtext.Sentence(&trace.Event{Body: test.body}, nil, eventtext.Voice{Visitor: isVisitor})
+			if got != want {
+				t.Errorf("got %q, want %q", got, want)
+			}
 		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"github.com/raftarium/raftarium/internal/explain/condition"
 	"github.com/raftarium/raftarium/internal/explain/eventicon"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
-	"github.com/raftarium/raftarium/internal/explain/latencytext"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -18,7 +17,7 @@ type Event struct {
 	ID      ID          `json:"id"`
 	At      raft.Time   `json:"at"`             // microseconds since 1970
 	Node    raft.NodeID `json:"node,omitempty"` // the server concerned; 0 for none or several
-	Icon    string      `json:"icon"`           // from world.Icon
+	Icon    string      `json:"icon"`           // from eventtext.Icon
 	Text    string      `json:"text"`           // from world.Sentence
 	Section string      `json:"section,omitempty"`
 	Term    raft.Term   `json:"term,omitempty"`
@@ -131,11 +130,7 @@ func eventOf(ev *trace.Event, at raft.Time, before *trace.State) *Event {
 
 	e := &Event{ID: IDOf(ev.ID), At: at, Node: eventtext.Subject(ev), Icon: icon, Kind: kind,
 		Polled: ev.How == trace.Sampled}
-	e.Text, e.Section = eventtext.Sentence(ev, before)
-	// The sentence about a leadership transfer may say that the leader's disk is slow. On a real
-	// server, writes also seem slow if the process gets no CPU time, so remove the claim about the
-	// disk from the sentence.
-	e.Text = latencytext.WithoutCause(ev, e.Text)
+	e.Text, e.Section = eventtext.Sentence(ev, before, eventtext.Voice{RealServer: true})
 
 	switch body := ev.Body.(type) {
 	case trace.Decided:

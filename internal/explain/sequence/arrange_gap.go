@@ -223,6 +223,6 @@ func (a *arranger) alteredLinksText(links []trace.LinkSet) string {
 	if len(links) != 2 || links[1] != reverse {
 		return fmt.Sprintf("%d links change", len(links))
 	}
-	text, _ := eventtext.Sentence(&trace.Event{Body: first}, nil)
+	text, _ := eventtext.Sentence(&trace.Event{Body: first}, nil, eventtext.Voice{})
 	return fmt.Sprintf("%s (both directions)", a.names.Relabel(text))
 }

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
-	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -42,7 +41,7 @@ func (d *decision) describe() note {
 func (d *decision) share(count int) string {
 	config := facts.ConfigFor(d.state, d.before)
 	if !d.isCurrent || count == 0 || count > len(config.Voters) || config.Joint() ||
-		ruleoff.Affects(d.bug, d.Note) {
+		d.voice.Distrusts(d.Note) {
 		return ""
 	}
 	return fmt.Sprintf("%d of %d", count, len(config.Voters))
@@ -51,7 +50,7 @@ func (d *decision) share(count int) string {
 // jointMajorities returns the counts of both majorities of a joint configuration. It returns "" for
 // any other configuration, and unless the counts are known and sufficient.
 func (d *decision) jointMajorities(t facts.Tally) string {
-	if !t.Joint() || !t.Enough() || !d.isCurrent || ruleoff.Affects(d.bug, d.Note) {
+	if !t.Joint() || !t.Enough() || !d.isCurrent || d.voice.Distrusts(d.Note) {
 		return ""
 	}
 	return fmt.Sprintf("majorities: %d of %d old and %d of %d new voters",

@@ -35,7 +35,7 @@ func (r *Recorder) addBanner(kind stepKind, ev *trace.Event, text string) *detai
 
 // sentence returns the sentence that Events shows for an event.
 func (r *Recorder) sentence(ev *trace.Event) string {
-	text, _ := eventtext.Sentence(ev, r.state)
+	text, _ := eventtext.Sentence(ev, r.state, eventtext.Voice{})
 	return r.names.Relabel(text)
 }
 

@@ -3,7 +3,6 @@ package sequence
 // This file turns events into steps.
 
 import (
-	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
@@ -17,7 +16,7 @@ import (
 type Recorder struct {
 	header trace.Header
 	names  servernames.Names
-	bug    string       // the rule that is switched off, or ""
+	voice  eventtext.Voice
 	state  *trace.State // after the newest event
 
 	receipts       *receipts.Log
@@ -126,7 +125,7 @@ func NewRecorder(h *trace.Header, start *trace.State, first uint64) *Recorder {
 		start = world.NewTimeline(*h).Edge()
 	}
 	return &Recorder{header: *h, names: servernames.Of(h), state: start.Clone(),
-		bug: assessment.DisabledRule(h), receipts: &receipts.Log{}, events: Range{first, first},
+		voice: eventtext.VoiceOf(h), receipts: &receipts.Log{}, events: Range{first, first},
 		servers: map[raft.NodeID]*server{}, links: map[[2]raft.NodeID]*link{},
 		messages: map[messageID]*message{}, arrivals: map[trace.EventID]*message{},
 		causes: map[trace.EventID]*message{}, backgroundWrites: map[entryID]bool{},

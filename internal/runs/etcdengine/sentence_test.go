@@ -36,10 +36,10 @@ func TestSentencesShowNoDefaultAsAnObservation(t *testing.T) {
 			for i := range events {
 				ev := &events[i]
 				if b, ok := ev.Body.(trace.Decided); ok {
-					text, _ := eventtext.Sentence(ev, &state)
+					text, _ := eventtext.Sentence(ev, &state, eventtext.Voice{})
 					me := state.Node(ev.ID.Node)
 					if defaults.MatchString(text) || contradicts(text, &b.Note, me, advanced[me.ID]) {
-						t.Fatalf("seed %d: %s", seed, eventtext.LineIn(ev, &state))
+						t.Fatalf("seed %d: %s", seed, eventtext.Line(ev, &state, eventtext.Voice{}))
 					}
 					advanced[me.ID] = b.Note.Kind == raft.NoteTermAdvanced
 					for _, part := range [...]string{"a membership change", "logs disagree", "refused"} {

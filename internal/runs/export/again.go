@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/runs/scenario"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -78,7 +77,7 @@ func (r *Recording) count() (t tally, err error) {
 
 // address returns the address that repeats a recorded simulation.
 func (r *Recording) address() string {
-	return simaddress.OfRecording(r.header.URI, r.Events().Next)
+	return sim.RecordedAddress(r.header.URI, r.Events().Next)
 }
 
 // again runs a recorded simulation again, from its address, and gives what was done in it. The

@@ -14,7 +14,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/runs/export"
 	"github.com/raftarium/raftarium/internal/runs/scenario"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
@@ -36,7 +35,7 @@ type wish struct {
 // saved plays a simulation in which this is done, and saves it as the page does.
 func saved(t testing.TB, uri string, until raft.Time, wishes ...wish) ([]byte, *world.Timeline) {
 	t.Helper()
-	run, err := branch.OpenIn(simaddress.Typed(uri), mutant.Break)
+	run, err := branch.OpenIn(sim.TypedAddress(uri), mutant.Break)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
-	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/traces/servernames"
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
@@ -84,8 +83,7 @@ func (s *shiviz) write(ev *trace.Event) {
 	}
 	s.now[k][k]++
 	s.keep(ev, s.now[k])
-	text, _ := eventtext.Sentence(ev, &s.state)
-	text = ruleoff.Trim(s.bug, ev, text)
+	text, _ := eventtext.Sentence(ev, &s.state, eventtext.Voice{Bug: s.bug})
 	if id := eventtext.Subject(ev); id != 0 {
 		text = id.String() + " " + text
 	}

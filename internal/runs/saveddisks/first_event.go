@@ -1,7 +1,8 @@
-// Package prelude provides the first event of a simulation whose servers start with entries in
-// their logs. The simulator's events contain an entry only when a leader creates it, so viewers
-// would otherwise not know the contents of those entries.
-package prelude
+package saveddisks
+
+// This file provides the first event of a simulation whose servers start with entries in their
+// logs. The simulator's events contain an entry only when a leader creates it, so viewers would
+// otherwise not know the contents of those entries.
 
 import (
 	"cmp"
@@ -12,22 +13,22 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// The limit of Newest is that of a live server's key frame. Both values are in bytes.
+// The limit of newestEntries is that of a live server's key frame. Both values are in bytes.
 const (
 	maxBytes      = 1 << 20
 	entryOverhead = 16
 )
 
-// Event returns a key frame with entries, which must be sorted newest first. A key frame is not
+// FirstEvent returns a key frame with entries, which must be sorted newest first. A key frame is not
 // part of the run, so it does not change the run's hash.
-func Event(entries []raft.Entry) trace.Event {
+func FirstEvent(entries []raft.Entry) trace.Event {
 	return trace.Event{ID: trace.EventID{Node: trace.FirstHub, Boot: 1, N: 1},
 		Body: trace.KeyFrame{State: &trace.State{}, Bodies: entries}}
 }
 
-// Newest returns the newest entries in the logs on some disks, newest first and without
+// newestEntries returns the newest entries in the logs on some disks, newest first and without
 // duplicates. It does not look into snapshots.
-func Newest(disks []sim.Disk) []raft.Entry {
+func newestEntries(disks []sim.Disk) []raft.Entry {
 	var entries []raft.Entry
 	for i := range disks {
 		log := disks[i].Image.Entries

@@ -3,7 +3,6 @@ package saveddisks
 import (
 	"fmt"
 
-	"github.com/raftarium/raftarium/internal/runs/prelude"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -45,7 +44,7 @@ func Open(address string, find func(name string) Files, tell func(string)) (*Run
 	r, err := branch.Revive(address, func(cfg *sim.Config) ([]sim.Disk, error) {
 		s.files = find(fmt.Sprintf("%d-%d-%s-%s", cfg.Nodes, cfg.Seed, cfg.Machine, cfg.Scenario))
 		disks, err := s.open()
-		stored = prelude.Newest(disks)
+		stored = newestEntries(disks)
 		return disks, err
 	})
 	if err != nil {
@@ -54,7 +53,7 @@ func Open(address string, find func(name string) Files, tell func(string)) (*Run
 
 	run := &Run{Run: r, store: s}
 	if len(stored) > 0 {
-		run.first = new(prelude.Event(stored))
+		run.first = new(FirstEvent(stored))
 	}
 	return run, nil
 }

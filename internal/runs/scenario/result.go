@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
-	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/sim"
@@ -188,7 +187,7 @@ func (t *teller) event(ev *trace.Event, s *trace.State) {
 }
 
 func (t *teller) told(ev *trace.Event, s *trace.State) string {
-	return ruleoff.Trim(t.bug, ev, strings.TrimLeft(eventtext.LineIn(ev, s), " "))
+	return strings.TrimLeft(eventtext.Line(ev, s, eventtext.Voice{Bug: t.bug}), " ")
 }
 
 // cuts writes the links that were just cut or healed.

@@ -19,7 +19,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/runs/prelude"
+	"github.com/raftarium/raftarium/internal/runs/saveddisks"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/branch"
 	"github.com/raftarium/raftarium/raft/host"
@@ -77,7 +77,7 @@ func Open(address string, k *trace.KeyFrame) (*Run, error) {
 // Next implements trace.Source.
 func (r *Run) Next(until raft.Time, dst []trace.Event) ([]trace.Event, raft.Time, error) {
 	if len(r.bodies) > 0 {
-		dst = append(dst, prelude.Event(r.bodies))
+		dst = append(dst, saveddisks.FirstEvent(r.bodies))
 		r.bodies = nil
 	}
 	return r.Run.Next(until, dst)

@@ -12,8 +12,6 @@ import (
 	"sync"
 	"syscall"
 	"time"
-
-	"github.com/raftarium/raftarium/raft"
 )
 
 const (
@@ -71,7 +69,7 @@ func (p *Process) Backoff() time.Duration {
 // Kill sends SIGKILL to the running process of server id, and waits until Exited is closed. The
 // caller must hold mu, the mutex that guards p. Kill always unlocks mu, so that the goroutine that
 // handles the exit can acquire it.
-func (p *Process) Kill(ctx context.Context, id raft.NodeID, mu sync.Locker) error {
+func (p *Process) Kill(ctx context.Context, id fmt.Stringer, mu sync.Locker) error {
 	p.Killed = true
 	err := p.Cmd.Process.Signal(syscall.SIGKILL)
 	exited := p.Exited

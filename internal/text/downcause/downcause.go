@@ -2,8 +2,7 @@
 // trace.Crashed.Why and trace.NodeState.Down.
 //
 // These strings are stored in recordings, and servers send them to the web UI, so they must not
-// change. Some files still use string literals instead of the constants. A test checks the literals
-// in the files that source_test.go lists.
+// change.
 package downcause
 
 // The reasons why a running server went down.

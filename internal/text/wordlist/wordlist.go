@@ -2,9 +2,8 @@
 package wordlist
 
 import (
+	"fmt"
 	"strings"
-
-	"github.com/raftarium/raftarium/raft"
 )
 
 // Join separates the words with commas, and the last two with "and".
@@ -17,7 +16,7 @@ func Join(words []string) string {
 }
 
 // Servers joins the names of the given servers.
-func Servers(ids []raft.NodeID) string {
+func Servers[ID fmt.Stringer](ids []ID) string {
 	names := make([]string, len(ids))
 	for i, id := range ids {
 		names[i] = id.String()

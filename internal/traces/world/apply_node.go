@@ -58,8 +58,8 @@ func started(n *trace.NodeState, ev *trace.Event, st *trace.Started) {
 // crashed leaves what was saved, as far as that is known: the rest was in memory.
 func crashed(n *trace.NodeState, c *trace.Crashed) {
 	// A memory store keeps its data only across a graceful shutdown.
-	lostMemory := n.Store == "memory" && n.Down != "stopped"
-	erased := lostMemory || c.Why == "wiped" || c.Why == downcause.DataLost
+	lostMemory := n.Store == "memory" && n.Down != downcause.Stopped
+	erased := lostMemory || c.Why == downcause.Wiped || c.Why == downcause.DataLost
 	forget(n)
 	n.Alive, n.Paused, n.Silent, n.Stays, n.Down = false, false, false, c.Stays, c.Why
 	if erased {
@@ -90,7 +90,7 @@ func worked(n *trace.NodeState, ev *trace.Event) {
 		n.Snapshot, n.Applied = body.Snapshot, body.Snapshot.Index
 	case trace.Stopped:
 		forget(n)
-		n.Alive, n.Paused, n.Down = false, false, "stopped"
+		n.Alive, n.Paused, n.Down = false, false, downcause.Stopped
 	}
 }
 

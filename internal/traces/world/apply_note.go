@@ -4,6 +4,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -49,7 +50,7 @@ func decided(s *trace.State, b *trace.Bodies, ev *trace.Event, note *raft.Note) 
 		notPlaced(s, n.ID, ev.At, note.Why)
 	case raft.NoteStopped:
 		forget(n)
-		n.Alive, n.Down = false, "stopped"
+		n.Alive, n.Down = false, downcause.Stopped
 	default:
 		if !decidedRole(n, ev.At, note) && !decidedGroup(n, note) {
 			decidedSnapshot(n, note)

@@ -409,9 +409,9 @@ func TestAnythingGoes(t *testing.T) {
 			before := s.Clone()
 			world.Apply(&s, &b, &ev)
 			for _, st := range []*trace.State{nil, before, &s} {
-				eventtext.Sentence(&ev, st)
+				eventtext.Sentence(&ev, st, eventtext.Voice{})
 				eventtext.IconIn(&ev, st)
-				eventtext.LineIn(&ev, st)
+				eventtext.Line(&ev, st, eventtext.Voice{})
 			}
 			worldtest.Why(&s)
 			worldtest.Explain(&s, questions[rnd.IntN(4)], rnd.Uint64N(4))

@@ -12,7 +12,7 @@ import (
 
 // describeNote returns the line of the event list for a decision of S1.
 func describeNote(s *trace.State, n raft.Note) string {
-	return eventtext.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: n}}, s)
+	return eventtext.Line(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: n}}, s, eventtext.Voice{})
 }
 
 func wantPart(t *testing.T, text, part string) {

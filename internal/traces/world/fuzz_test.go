@@ -32,9 +32,9 @@ func FuzzFold(f *testing.F) {
 			world.Apply(&s, &bodies, &evs[i])
 			tl.Append(&evs[i])
 			for _, st := range []*trace.State{nil, before, &s} {
-				eventtext.Sentence(&evs[i], st)
+				eventtext.Sentence(&evs[i], st, eventtext.Voice{})
 				eventtext.IconIn(&evs[i], st)
-				eventtext.LineIn(&evs[i], st)
+				eventtext.Line(&evs[i], st, eventtext.Voice{})
 			}
 			worldtest.Sides(&s)
 		}

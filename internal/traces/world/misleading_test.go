@@ -77,7 +77,7 @@ func TestAWaitShorterThanTheTimeoutIsNotReported(t *testing.T) {
 		st := of(3)
 		st.note(1, raft.Note{Kind: raft.NoteDeadlineSet, Left: 200 * ms})
 		note := raft.Note{Kind: raft.NoteBecamePreCand, Why: raft.WhyElectionTimeout, Term: 1}
-		wantPart(t, eventtext.LineIn(&trace.Event{ID: trace.EventID{Node: 1}, At: st.s.At + waited,
-			Body: trace.Decided{Note: note}}, &st.s), want)
+		wantPart(t, eventtext.Line(&trace.Event{ID: trace.EventID{Node: 1}, At: st.s.At + waited,
+			Body: trace.Decided{Note: note}}, &st.s, eventtext.Voice{}), want)
 	}
 }

@@ -18,7 +18,7 @@ import (
 func told(st *story, who raft.NodeID, body trace.Body) string {
 	ev := trace.Event{ID: trace.EventID{Node: who, Boot: 1, N: 99}, At: 4991 * raft.Millisecond,
 		Body: body}
-	return strings.TrimSpace(eventtext.LineIn(&ev, &st.s))
+	return strings.TrimSpace(eventtext.Line(&ev, &st.s, eventtext.Voice{}))
 }
 
 func note(n raft.Note) trace.Body { return trace.Decided{Note: n} }
@@ -115,7 +115,7 @@ func TestSentences(t *testing.T) {
 			t.Errorf("of unknown servers it says\n%s\nnot\n%s", got, prefix+c.not)
 		}
 		ev := trace.Event{ID: trace.EventID{Node: c.who, Boot: 1, N: 9}, Body: c.body}
-		if got := strings.TrimSpace(eventtext.Line(&ev)); c.not != "" && !strings.HasSuffix(got,
+		if got := strings.TrimSpace(eventtext.Line(&ev, nil, eventtext.Voice{})); c.not != "" && !strings.HasSuffix(got,
 			c.not) {
 			t.Errorf("without a state it says\n%s\nnot\n%s", got, c.not)
 		}
@@ -126,7 +126,7 @@ func TestSentences(t *testing.T) {
 func TestEachKindOfEventIsTold(t *testing.T) {
 	for _, ev := range tracetest.Events() {
 		kind := ev.Body.Kind().String()
-		text, _ := eventtext.Sentence(&ev, nil)
+		text, _ := eventtext.Sentence(&ev, nil, eventtext.Voice{})
 		if !strings.HasPrefix(kind, "event ") && strings.HasPrefix(text, "an event of a kind") {
 			t.Errorf("the event %s has no sentence: add one to internal/explain/eventtext/sentence.go; got %q", kind, text)
 		}
@@ -181,13 +181,13 @@ func TestSubjects(t *testing.T) {
 // No event goes without words, and what happens all the time has no sign in the list.
 func TestEveryKindHasWords(t *testing.T) {
 	for _, ev := range tracetest.Events() {
-		if text, _ := eventtext.Sentence(&ev, nil); text == "" || strings.Contains(text, "%!") {
+		if text, _ := eventtext.Sentence(&ev, nil, eventtext.Voice{}); text == "" || strings.Contains(text, "%!") {
 			t.Errorf("%T is told as %q", ev.Body, text)
 		}
 	}
 	for _, k := range raft.NoteKinds() {
 		ev := trace.Event{Body: trace.Decided{Note: tracetest.Note(k)}}
-		text, _ := eventtext.Sentence(&ev, nil)
+		text, _ := eventtext.Sentence(&ev, nil, eventtext.Voice{})
 		if text == "" || strings.Contains(text, "does not know (") || strings.Contains(text, "%!") {
 			t.Errorf("the note %v needs a sentence in internal/explain/eventtext/sentence_note.go; got %q", k, text)
 		}
@@ -396,7 +396,7 @@ func TestOnlyAServerWithADiskLosesIt(t *testing.T) {
 	for store, want := range map[string]string{"file": "loses its disk with all data",
 		"memory": "is down permanently and has lost its data, which was in memory"} {
 		s := trace.State{Nodes: []trace.NodeState{{ID: 1, Store: store}}}
-		if got, _ := eventtext.Sentence(&ev, &s); got != want {
+		if got, _ := eventtext.Sentence(&ev, &s, eventtext.Voice{}); got != want {
 			t.Errorf("with the %s store, the sentence is %q, want %q", store, got, want)
 		}
 	}

@@ -157,7 +157,7 @@ func TestARemovedServerDoesNotCountAsNotVisible(t *testing.T) {
 func TestLosingSightOfAServerIsNoFault(t *testing.T) {
 	s := clusterOf(hiddenMember(member(raft.Follower, 2), ""))
 	ev := trace.Event{Body: trace.Silent{Node: 1}}
-	text, _ := eventtext.Sentence(&ev, s)
+	text, _ := eventtext.Sentence(&ev, s, eventtext.Voice{})
 	if icon := eventtext.IconIn(&ev, s); icon != "follower" ||
 		text != "is not visible from here: the connection fails" {
 		t.Errorf("the event has the icon %q and the text %q", icon, text)

@@ -74,7 +74,7 @@ func checkFile(stdout io.Writer, path string, linearly, asJSON bool) error {
 		}
 		f.take(&ev, c.Observe(&ev))
 		if ev.Body.Kind() == trace.KindNewHistory {
-			text, _ := eventtext.Sentence(&ev, nil)
+			text, _ := eventtext.Sentence(&ev, nil, eventtext.Voice{})
 			fmt.Fprintf(out, "Event %d: %s.\n", f.events, trace.PlainText(text))
 		}
 		f.gaps = f.gaps || (linearly && c.Limits()&check.Gaps != 0)

@@ -89,15 +89,16 @@ func (e *eventPrinter) print(ev *trace.Event) error {
 		return nil
 	}
 
+	header := e.Stream.Header()
 	line := eventLine{Server: eventtext.Subject(ev), Kind: ev.Body.Kind().String()}
-	line.Text, line.Section = eventtext.Sentence(ev, &e.state)
+	line.Text, line.Section = eventtext.Sentence(ev, &e.state, eventtext.VoiceOf(&header))
 	if line.Text == "" {
 		return nil
 	}
 
 	at := "earlier"
 	if ev.At > 0 { // up to release 0.8, a hub gives replayed events the time 0
-		line.Time = time.UnixMicro(e.Stream.Header().Epoch + int64(ev.At/raft.Microsecond))
+		line.Time = time.UnixMicro(header.Epoch + int64(ev.At/raft.Microsecond))
 		at = line.Time.Format("15:04:05.000")
 	}
 

@@ -14,11 +14,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/raftarium/raftarium/internal/explain/assessment"
 	"github.com/raftarium/raftarium/internal/explain/eventtext"
-	"github.com/raftarium/raftarium/internal/explain/ruleoff"
 	"github.com/raftarium/raftarium/internal/runs/sharelink"
-	"github.com/raftarium/raftarium/internal/simaddress"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/internal/traces/world"
@@ -161,7 +158,7 @@ func (o *simOptions) run(out io.Writer, spanGiven bool) (err error) {
 	w := bufio.NewWriter(out)
 	defer func() { err = cmp.Or(err, w.Flush()) }()
 	r := simRun{cluster: c, checker: check.New(c.Header()), state: &trace.State{},
-		bodies: &trace.Bodies{}, bug: assessment.DisabledRule(&trace.Header{URI: o.address})}
+		bodies: &trace.Bodies{}, voice: eventtext.VoiceOf(&trace.Header{URI: o.address})}
 	if o.events {
 		r.lines = w
 	}
@@ -190,7 +187,7 @@ type simRun struct {
 	state      *trace.State
 	bodies     *trace.Bodies
 	lines      io.Writer
-	bug        string // with which the cluster runs; "" for none
+	voice      eventtext.Voice
 	recording  *trace.Writer
 	violations []violationLine
 }
@@ -210,7 +207,7 @@ func (r *simRun) record(target *outfile.Target, address string, play func() erro
 	h := r.cluster.Header()
 	if address != "" {
 		// The address includes every command, so that the recording can be run again.
-		h.URI = simaddress.Typed(address)
+		h.URI = sim.TypedAddress(address)
 	}
 	if r.recording, err = trace.NewWriter(f, h); err != nil {
 		return err
@@ -246,7 +243,7 @@ func (r *simRun) to(until raft.Time) error {
 // take folds one event, judges it, prints it and records it.
 func (r *simRun) take(ev *trace.Event) error {
 	if r.lines != nil && eventtext.IconIn(ev, r.state) != "" {
-		fmt.Fprintln(r.lines, ruleoff.Trim(r.bug, ev, eventtext.LineIn(ev, r.state)))
+		fmt.Fprintln(r.lines, eventtext.Line(ev, r.state, r.voice))
 	}
 	world.Apply(r.state, r.bodies, ev)
 	found := r.checker.Observe(ev)

@@ -214,7 +214,7 @@ func (h *handling) listOutcome(in *Input) {
 		}
 	}
 	if h.reply.found() {
-		text, _ := eventtext.Sentence(&h.reply.Event, nil)
+		text, _ := eventtext.Sentence(&h.reply.Event, nil, eventtext.Voice{})
 		h.outcome = append(h.outcome, Line{Name: h.message.To.String(), Text: text})
 	}
 	switch {

@@ -32,7 +32,7 @@ func reportAt(line *world.Timeline, k uint64, s inspect.Selection) *inspect.Repo
 		Ordinal:    k,
 		Assessment: new(assessment.Assessor).Assess(assessment.Input{State: state, Header: line.Header()}),
 		Tell: func(_ uint64, ev *trace.Event) (name, text string) {
-			text, _ = eventtext.Sentence(ev, nil)
+			text, _ = eventtext.Sentence(ev, nil, eventtext.Voice{})
 			return eventtext.Subject(ev).String(), text
 		}})
 }

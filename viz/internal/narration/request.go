@@ -1,6 +1,7 @@
 package narration
 
 import (
+	"github.com/raftarium/raftarium/internal/explain/eventtext"
 	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -100,17 +101,11 @@ func (t *Narrator) forwardText(q *trace.Request) string {
 	return "for the leader"
 }
 
-// IsForwardable reports whether a real follower may forward a request to the leader after its core
-// has refused the request for the given reason.
-func IsForwardable(why raft.Reason) bool {
-	return why == raft.WhyNotLeader || why == raft.WhyDoubtful || why == raft.WhyDiskFull
-}
-
 // mayBeForwarded reports whether a refused request may still succeed on the leader. A real server
 // reports the refusal by its core, but not whether it then forwards the request. The refusal is
 // known to be final only if the client reports the request, in which case its ID is the client's.
 func (t *Narrator) mayBeForwarded(q *trace.Request) bool {
-	if !t.Assessment.Source.RealTime || q.ID.Node != q.Node || !IsForwardable(q.Why) {
+	if !t.Assessment.Source.RealTime || q.ID.Node != q.Node || !eventtext.IsForwardable(q.Why) {
 		return false
 	}
 	n := t.State.Node(q.Node)

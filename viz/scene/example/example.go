@@ -3,6 +3,7 @@
 package example
 
 import (
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -154,7 +155,7 @@ func Strained() *trace.State {
 func Election() *trace.State {
 	s := Calm(5)
 	follow(s, 1, 3, 2, 3, 4, 5)
-	s.Nodes[0].Alive, s.Nodes[0].Down, s.Nodes[0].Role = false, "killed", raft.Follower
+	s.Nodes[0].Alive, s.Nodes[0].Down, s.Nodes[0].Role = false, downcause.Killed, raft.Follower
 	c := s.Node(3)
 	c.Role, c.Term, c.Leader, c.Vote, c.Deadline = raft.Candidate, 4, 0, 3, 0
 	c.Tally = []trace.Ballot{{Peer: 3, Granted: true}, {Peer: 4, Granted: true},
@@ -228,7 +229,7 @@ func Install() *trace.State {
 func Roles() *trace.State {
 	s := Calm(8)
 	s.Node(2).Paused = true
-	s.Node(3).Alive, s.Node(3).Down = false, "killed"
+	s.Node(3).Alive, s.Node(3).Down = false, downcause.Killed
 	s.Node(4).Known = false
 	s.Node(5).Role, s.Node(5).Term = raft.Learner, 8
 	s.Node(6).Silent, s.Node(6).Term = true, 7

@@ -1,6 +1,7 @@
 package example
 
 import (
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -22,7 +23,7 @@ func Learner() *trace.State {
 	s := Calm(6)
 	c := raft.Configuration{Voters: []raft.NodeID{1, 3, 4}, Learners: []raft.NodeID{6}}
 	agree(s, 17, c, 1, 3, 4, 5, 6)
-	s.Node(2).Alive, s.Node(2).Down = false, "killed"
+	s.Node(2).Alive, s.Node(2).Down = false, downcause.Killed
 	s.Node(4).Doubtful = true
 	s.Node(6).Commit = 12
 	send(s, 1, 6, 420, entries(2, 2))

@@ -126,7 +126,7 @@ func TestEveryTextOfARunHasTheTypedNamesAndNumbers(t *testing.T) {
 	}
 	state := &trace.State{}
 	for i := range events {
-		text, _ := eventtext.Sentence(&events[i], state)
+		text, _ := eventtext.Sentence(&events[i], state, eventtext.Voice{})
 		if id := eventtext.Subject(&events[i]); id != 0 {
 			text = id.String() + " " + text
 		}

@@ -36,6 +36,8 @@ type Config struct {
 	Members        map[string]string
 	TLS            *tls.Config
 	User, Password string
+	// MetricsURLs are the URLs of the etcd members' separate metrics ports.
+	MetricsURLs []string
 	// AllHosts allows polling every client URL that the etcd members advertise, even on hosts that
 	// do not appear in URLs.
 	AllHosts bool

@@ -16,7 +16,7 @@ import (
 // describe returns the sentences that the UI shows for the events.
 func describe(s *trace.State, events []trace.Event) (lines []string) {
 	for i := range events {
-		text, _ := eventtext.Sentence(&events[i], s)
+		text, _ := eventtext.Sentence(&events[i], s, eventtext.Voice{})
 		lines = append(lines, fmt.Sprintf("%v %s", eventtext.Subject(&events[i]), text))
 		world.Apply(s, nil, &events[i])
 	}

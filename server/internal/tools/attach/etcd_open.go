@@ -149,7 +149,7 @@ func openEtcd(ctx context.Context, cfg Config) (*Cluster, error) {
 	c.continuity = newContinuity(pollInterval, cfg.pollTimeout())
 	c.model.managed = cfg.Host != nil || len(cfg.Relays) > 0
 
-	for _, at := range etcd.MetricsURLs(ctx) {
+	for _, at := range cfg.MetricsURLs {
 		c.metricsPorts = append(c.metricsPorts, &metricsPort{at: at})
 	}
 

@@ -23,8 +23,8 @@ func (p *printed) await(t *testing.T, part string) {
 
 func attachWithMetrics(t *testing.T, cfg Config, urls ...string) (*Cluster, *printed) {
 	lines := &printed{}
-	cfg.Tell = lines.add
-	c, err := Open(etcd.WithMetricsURLs(t.Context(), urls), cfg)
+	cfg.Tell, cfg.MetricsURLs = lines.add, urls
+	c, err := Open(t.Context(), cfg)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,7 +40,7 @@ func (v *viewer) take(events []trace.Event) {
 			continue
 		}
 		if eventtext.IconIn(ev, &v.state) != "" {
-			text, _ := eventtext.Sentence(ev, &v.state)
+			text, _ := eventtext.Sentence(ev, &v.state, eventtext.Voice{})
 			v.lines = append(v.lines, eventtext.Subject(ev).String()+" "+text)
 		}
 		world.Apply(&v.state, nil, ev)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 )
@@ -64,13 +65,13 @@ func (s *Supervisor) tellEnd(p *process, c trace.Crashed, how error, rest time.D
 		s.news.tell("%v was killed by %s, and its data is deleted", c.Node, p.wiped)
 	case deadEnd != nil && !hasData:
 		s.news.tell("%v is down and has lost its data; %v", c.Node, deadEnd)
-	case c.Why == "killed" && memory:
+	case c.Why == downcause.Killed && memory:
 		s.news.tell("%v was killed by %s and has lost its data, which was in memory; a restart "+
 			"there replaces it with a new node", c.Node, byPage)
-	case c.Why == "killed" && !s.hasData(c.Node):
+	case c.Why == downcause.Killed && !s.hasData(c.Node):
 		s.news.tell("%v was killed by %s, and its data is gone; a restart there replaces it with "+
 			"a new node", c.Node, byPage)
-	case c.Why == "killed":
+	case c.Why == downcause.Killed:
 		s.news.tell("%v was killed by %s; it stays down until it is restarted there", c.Node,
 			byPage)
 	case c.Stays:

@@ -9,6 +9,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/internal/system/inuse"
+	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/wire"
@@ -72,7 +73,7 @@ func (s *Supervisor) replace(old raft.NodeID, by string) error {
 		return err
 	}
 	// Viewers must learn that the old node cannot be restarted before they see the new one.
-	s.awaitTold(s.hub.Tell(trace.Crashed{Node: old, Why: "wiped", Stays: true}))
+	s.awaitTold(s.hub.Tell(trace.Crashed{Node: old, Why: downcause.Wiped, Stays: true}))
 	s.say("%v was permanently removed by %s; %v starts with an empty store and will replace it",
 		old, by, id)
 	return s.join(id, func() { s.settle(id) })

@@ -298,9 +298,9 @@ func (s *Supervisor) hasData(id raft.NodeID) bool {
 // ended takes note that a node's process has ended, and waits until viewers have been told.
 func (s *Supervisor) ended(p *process) (c trace.Crashed, stopping bool) {
 	s.mu.Lock()
-	c = trace.Crashed{Node: p.id, Why: "died"}
+	c = trace.Crashed{Node: p.id, Why: downcause.Died}
 	if p.Killed {
-		c.Why = "killed"
+		c.Why = downcause.Killed
 	}
 	c.Stays = p.Killed || !s.cfg.Restart
 	var told <-chan struct{}

@@ -15,7 +15,6 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
-	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd/etcdctl"
 )
 
@@ -35,7 +34,6 @@ var ErrNoAddress = errors.New("needs the client URL of an etcd, as http://127.0.
 // Target is one set of resolved connection settings. Err is set if the settings are invalid.
 type Target struct {
 	Config      attach.Config
-	metricsURLs []string
 	askPassword bool
 	Err         error
 }
@@ -75,7 +73,7 @@ func (o *Options) Plan(flags etcdctl.Settings, likeEtcdctl bool,
 	if p.Chosen.Err == nil && len(p.Chosen.Config.URLs) == 0 {
 		return p, ErrNoAddress
 	}
-	namesEtcd := o.Preset != "" || len(p.Chosen.metricsURLs) > 0
+	namesEtcd := o.Preset != "" || len(p.Chosen.Config.MetricsURLs) > 0
 	p.Chosen.Config.EtcdOnly = len(p.variables) > 0 || namesEtcd
 	if len(p.variables) > 0 && addressed && !namesEtcd {
 		if bare := o.Target(flags); bare.Err == nil {
@@ -117,8 +115,8 @@ func (o *Options) Target(s etcdctl.Settings) Target {
 	for _, written := range c.MetricsURLs {
 		at, err := readMetricsURL(written)
 		errs = append(errs, err)
-		if !slices.Contains(t.metricsURLs, at) {
-			t.metricsURLs = append(t.metricsURLs, at)
+		if !slices.Contains(t.Config.MetricsURLs, at) {
+			t.Config.MetricsURLs = append(t.Config.MetricsURLs, at)
 		}
 	}
 
@@ -155,7 +153,6 @@ func (p *Plan) Choose(ctx context.Context, askPassword func(user string) (string
 
 // Open connects to the chosen target.
 func (p *Plan) Open(ctx context.Context) (*attach.Cluster, error) {
-	ctx = etcd.WithMetricsURLs(ctx, p.Chosen.metricsURLs)
 	c, err := attach.Open(ctx, p.Chosen.Config)
 	if err == nil || len(p.variables) == 0 {
 		return c, err

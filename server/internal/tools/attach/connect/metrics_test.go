@@ -16,8 +16,8 @@ func planWithMetrics(urls string) (Plan, error) {
 func TestMetricsURLsAreReadAsPeopleTypeThem(t *testing.T) {
 	p, err := planWithMetrics(" a:2381, HTTP://b:2381/metrics\r\nhttps://[::1]:9979/,2381,http://a:2381/metrics/")
 	want := []string{"http://a:2381", "http://b:2381", "https://[::1]:9979", "http://127.0.0.1:2381"}
-	if err != nil || !slices.Equal(p.Chosen.metricsURLs, want) || !p.Chosen.Config.EtcdOnly {
-		t.Errorf("got %q and %v, want %q for etcd only", p.Chosen.metricsURLs, err, want)
+	if err != nil || !slices.Equal(p.Chosen.Config.MetricsURLs, want) || !p.Chosen.Config.EtcdOnly {
+		t.Errorf("got %q and %v, want %q for etcd only", p.Chosen.Config.MetricsURLs, err, want)
 	}
 }
 
@@ -44,7 +44,7 @@ func TestTheFlagOverridesThePresetsMetricsURL(t *testing.T) {
 			}
 			// The error is about the preset's certificate files, which do not exist here.
 			p, _ := (&Options{Preset: preset}).Plan(flags, false, func(string) string { return "" })
-			if got := p.Chosen.metricsURLs; !slices.Equal(got, []string{want}) {
+			if got := p.Chosen.Config.MetricsURLs; !slices.Equal(got, []string{want}) {
 				t.Errorf("%s with %q: got %q, want %s", preset, flag, got, want)
 			}
 		}
