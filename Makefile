@@ -93,7 +93,7 @@ soak-live: build ## Inject faults into SERVERS real servers (default 3) for FOR 
 	./bin/soak$(EXE) -for $(or $(FOR),120)s -servers $(or $(SERVERS),3) $(if $(SEED),-seed $(SEED))
 
 crash: ## Test the file store under power loss and corruption for STEPS steps (default 1000).
-	HISTORY=$(or $(STEPS),1000) $(GO) test -count=1 -timeout 60m -run TestHistory -v ./store
+	HISTORY=$(or $(STEPS),1000) $(GO) test -count=1 -timeout 60m -run TestHistory -v ./internal/logstore
 
 simtest: ## Simulate clusters with file stores on failing disks for FOR seconds (default 600).
 	FOR=$(or $(FOR),600) $(GO) test -count=1 -timeout 0 -run TestClusters -v ./internal/testenv/simtest

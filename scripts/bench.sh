@@ -14,7 +14,7 @@ echo "== the core and the simulator, natively"
 go test -run '^$' -bench 'BenchmarkRun' -benchmem ./raft/sim
 go test -run '^$' -bench . -benchmem ./internal/traces/world ./raft/branch ./raft/check ./raft/trace
 go test -run '^$' -bench . -benchmem ./viz/draw ./viz/panel
-go test -run '^$' -bench . -benchmem ./store
+go test -run '^$' -bench . -benchmem ./internal/logstore
 go test -run '^$' -bench . ./server
 
 echo "== the core against etcd's, in turns: medians"

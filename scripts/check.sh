@@ -58,7 +58,7 @@ vet_native_and_wasm() {
 	local -x GOGC=400 GOMEMLIMIT=3GiB # vet collects garbage less often
 	in_each_module vet
 	local -x GOOS=js GOARCH=wasm GOFLAGS="${GOFLAGS:-} $WASM_FLAGS"
-	# Of the packages under raft, these have benchmarks that scripts/bench.sh runs in WebAssembly.
+	# These other packages have benchmarks that scripts/bench.sh runs in WebAssembly.
 	go vet ./wasm/... ./viz/... ./raft/sim ./internal/traces/world ./raft/branch
 	go vet -C wasm/etcd .
 	GOWORK=$PWD/internal/runs/etcdengine/checks.work go vet -C internal/runs/etcdengine .
@@ -108,7 +108,7 @@ run_part() {
 	first-load) go run ./scripts/build-wasm -check-budgets ;;
 	downloads) GOTOOLCHAIN=$(release_go) go run ./scripts/build-wasm -release -check-budgets ;;
 	platforms) vet_other_platforms ;;
-	fuzz) bash scripts/fuzz.sh 1 raft raft/trace server/wire store ;;
+	fuzz) bash scripts/fuzz.sh 1 raft raft/trace internal/traces/framing internal/logstore ;;
 	search) search_new_seeds ;;
 	soak) make --no-print-directory soak-live ;;
 	esac

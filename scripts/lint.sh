@@ -9,8 +9,6 @@
 # usage: lint.sh [go] [js] [python] [workflows]
 set -euo pipefail
 cd -P "$(dirname "$0")/.."
-base=aa2e095f984d5d19c85125181560987aabdf0c6e
-moved=ce079340d2cc4252e78dfb421e7b1881a6dd193e
 staticcheck=honnef.co/go/tools/cmd/staticcheck@v0.8.2
 # stringsbuilder makes the code for short strings longer. inline has to analyze every dependency,
 # and staticcheck already reports calls of deprecated functions.
@@ -27,28 +25,17 @@ skipped() {
 	[ -n "${ALLOW_SKIPS:-}" ] || { echo "Install what is missing, or set ALLOW_SKIPS=1." >&2 && exit 1; }
 }
 
-if ! git cat-file -e "$base" 2>/dev/null; then
-	skipped "the linters: this checkout has no history, so it cannot tell which files are new"
+if ! git rev-parse --git-dir >/dev/null 2>&1; then
+	skipped "the linters: this directory is not a git checkout, so they cannot list its files"
 	exit 0
 fi
 
-# current_names reads file paths as of the commit $moved, and prints their current paths after
-# renames.
-current_names() { # pattern
-	awk 'FILENAME != "-" { now[$2] = $3; next } { print ($0 in now) ? now[$0] : $0 }' \
-		<(git diff --name-status -M45% --diff-filter=R "$moved" -- "$1") -
-}
-
-# added lists the files that match a pattern and were added after release 0.1. A renamed file
-# does not count as added if at least 45 % of it is unchanged. The comparison is made in two steps,
-# through the commit $moved, because a file that was moved and then edited further would otherwise
-# no longer resemble its original.
+# added lists the files that match a pattern, except for those of release 0.1. If you move one of
+# those, change its line in scripts/lint/exempt.txt.
 added() {
-	{
-		git diff --name-only -M45% --diff-filter=A "$base" "$moved" -- "$1" | current_names "$1"
-		git diff --name-only -M45% --diff-filter=A "$moved" -- "$1"
-		git ls-files --others --exclude-standard -- "$1"
-	} | sort -u | while read -r file; do [ ! -e "$file" ] || echo "$file"; done
+	git ls-files --cached --others --exclude-standard -- "$1" | sort -u |
+		{ grep -Fxvf scripts/lint/exempt.txt || [ $? -eq 1 ]; } |
+		while read -r file; do [ ! -e "$file" ] || echo "$file"; done
 }
 
 # run_filtered runs a linter that also reports on older files, and fails if it has findings in the

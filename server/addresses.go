@@ -10,10 +10,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
-// CheckAddress returns an error if addr is not a valid host:port. The host is a name or an IP
-// address. The port is a number from 0 to 65535 or a service name such as "http".
-func CheckAddress(addr string) error { return address.Check(addr) }
-
 // validateServers checks that the addresses in Members and Joined are valid and distinct, and that
 // the server IDs in the configuration are consistent.
 func (c *Config) validateServers() error {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -51,8 +52,8 @@ func withHandlers(t *testing.T) *cluster {
 func TestStatusesOfTheAPI(t *testing.T) {
 	t.Parallel()
 	c := withHandlers(t)
-	long := strings.Repeat("k", server.MaxKey+1)
-	big := strings.Repeat("v", server.MaxValue+1)
+	long := strings.Repeat("k", machine.MaxKey+1)
+	big := strings.Repeat("v", machine.MaxValue+1)
 	for _, test := range []struct {
 		method, path, body string
 		want               int

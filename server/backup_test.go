@@ -149,7 +149,7 @@ func indexOf(t testing.TB, a answer) uint64 {
 	if n, err := strconv.ParseUint(a.header.Get(wire.HeaderIndex), 10, 64); err == nil {
 		return n
 	}
-	var w server.Written
+	var w wire.Written
 	if err := json.Unmarshal([]byte(a.body), &w); err != nil {
 		t.Errorf("%q has no index: %v", a.body, err)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 )
 
@@ -22,7 +23,7 @@ func (c *cluster) upload(key string, sent int) net.Conn {
 	}
 	c.t.Cleanup(func() { _ = conn.Close() })
 	if _, err := fmt.Fprintf(conn, "PUT /v1/kv/%s HTTP/1.1\r\nHost: localhost\r\n"+
-		"Content-Length: %d\r\n\r\n%s", key, server.MaxValue, strings.Repeat("v", sent)); err != nil {
+		"Content-Length: %d\r\n\r\n%s", key, machine.MaxValue, strings.Repeat("v", sent)); err != nil {
 		c.t.Fatal(err)
 	}
 	return conn
@@ -47,16 +48,16 @@ func TestSlowUploadsLeaveRoomForOthers(t *testing.T) {
 		c.upload(fmt.Sprint("slow", i), 5)
 	}
 	c.until("all uploads have begun", func() bool { return c.bodies() >= 50*5 })
-	large := strings.Repeat("v", server.MaxValue)
+	large := strings.Repeat("v", machine.MaxValue)
 	if a := c.ask(1, "PUT", "/v1/kv/large", large); a.status != http.StatusOK {
 		t.Errorf("a large write beside slow ones: %d %s", a.status, a.body)
 	}
-	c.until("the large write's memory is released", func() bool { return c.bodies() < server.MaxValue })
+	c.until("the large write's memory is released", func() bool { return c.bodies() < machine.MaxValue })
 	// Three buffers of 1 MiB leave no room for a fourth. The uploads start one after another, because
 	// concurrent ones can cause each other to be refused, which frees their memory again.
 	for i := 1; i <= 3; i++ {
-		c.upload(fmt.Sprint("half", i), server.MaxValue/2+1)
-		c.until("the upload has its buffer", func() bool { return c.bodies() >= float64(i*server.MaxValue) })
+		c.upload(fmt.Sprint("half", i), machine.MaxValue/2+1)
+		c.until("the upload has its buffer", func() bool { return c.bodies() >= float64(i*machine.MaxValue) })
 	}
 	if a := c.ask(1, "PUT", "/v1/kv/large", large); a.status != http.StatusServiceUnavailable ||
 		!strings.Contains(a.problem(t).Error, "the bodies of other requests take") {
@@ -71,7 +72,7 @@ func TestABodyArrivesWhole(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, nil)
 	c.leader()
-	for _, size := range []int{0, 1, 4095, 4096, 4097, 100_000, server.MaxValue} {
+	for _, size := range []int{0, 1, 4095, 4096, 4097, 100_000, machine.MaxValue} {
 		value := strings.Repeat("v", size)
 		// send the body once with Content-Length and once without
 		for _, body := range []io.Reader{strings.NewReader(value),

@@ -14,7 +14,6 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
-	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/node/sysclock"
 	"github.com/raftarium/raftarium/server/internal/testhook"
@@ -62,8 +61,9 @@ type Config struct {
 	FS      store.FS // nil means the operating system's
 	Machine string   // kv (also when empty) or ledger; RegisterStateMachine goes before it
 	// Groups are the names of further Raft groups, each with a log and a state machine of its own.
-	// They share the server's port and its connections. FirstGroup is always there. Further groups
-	// run the built-in Machine, never a registered one.
+	// They share the server's port and its connections. wire.FirstGroup is always there. Further
+	// groups run the built-in Machine, never a registered one. A name starts with a letter, and has
+	// up to 32 lower-case letters, digits and hyphens.
 	Groups []string
 
 	// Token is what clients must send with every request, except for health checks. It can be empty
@@ -77,8 +77,8 @@ type Config struct {
 	AllowFaults  bool     // cuts and forced elections may be asked for
 	Cut          wire.Cut // the links that are cut from the first message on; needs AllowFaults
 	TLS          TLSFiles // encrypts all connections; all servers of the cluster need it, or none
-	AllowHosts   []string // further names under which the server may be reached, see HostNames
-	AllowOrigins []string // pages of other origins that may use it, see PageOrigins
+	AllowHosts   []string // further host names of the server; a scheme, port or path is ignored
+	AllowOrigins []string // origins of other web pages that may use it, as https://school.example
 
 	// AllowPlaintext lets a server without TLS use network addresses. The token and all values then
 	// cross the network unencrypted. Without it, New fails unless TLS is set, or the listen address
@@ -87,7 +87,7 @@ type Config struct {
 
 	// ReadToken is a second token that allows only reads, status and metrics.
 	ReadToken string
-	// SecretFile, TokenFile and ReadTokenFile are files as for ReadSecret that replace Secret,
+	// SecretFile, TokenFile and ReadTokenFile are files with one line each, which replace Secret,
 	// Token and ReadToken. They are read again when they change. The previous value then stays
 	// valid for RotationGrace, which is 15 minutes when 0.
 	SecretFile, TokenFile, ReadTokenFile string
@@ -150,12 +150,6 @@ type TLSFiles struct {
 	RequireCert bool
 }
 
-// The limits of what clients send, in bytes.
-const (
-	MaxKey   = machine.MaxKey
-	MaxValue = machine.MaxValue
-)
-
 // complete fills in what was left out, and says what is wrong with the rest.
 func (c Config) complete() (Config, error) {
 	c.Members, c.Joined = maps.Clone(c.Members), maps.Clone(c.Joined)
@@ -199,7 +193,7 @@ func (c Config) complete() (Config, error) {
 	if c.LazyReplication && c.Raft.LazyInterval == 0 {
 		c.Raft.LazyInterval = min(5*raft.Millisecond, c.Raft.Heartbeat)
 	}
-	c.Raft.ID, c.Raft.Group = c.ID, GroupOf(c.Cluster)
+	c.Raft.ID, c.Raft.Group = c.ID, groups.RaftID(c.Cluster)
 	c.Raft.Members = slices.Sorted(maps.Keys(c.Members))
 	c.Raft.Seed = testhook.Seed(c.ID, c.Raft.Group)
 	if err := c.normalizeHosts(); err != nil {
@@ -211,8 +205,8 @@ func (c Config) complete() (Config, error) {
 // checkDirUnused returns an error if Dir holds a server's data. The memory store would start a
 // second history beside it, which Raft could not tell from the first after a return to that data.
 func (c *Config) checkDirUnused() error {
-	// Only the identity files count, because store.Holds also matches any folder named "log". The
-	// memory store does not need the directory, so it may be missing or unreadable.
+	// Only the identity files count, because logstore.Holds also matches any folder named "log".
+	// The memory store does not need the directory, so it may be missing or unreadable.
 	names, _ := c.FS.List(c.Dir)
 	if !slices.Contains(names, "meta.a") && !slices.Contains(names, "meta.b") {
 		return nil
@@ -318,6 +312,3 @@ func (c *Config) stranger(cut *wire.Cut) (raft.NodeID, bool) {
 	}
 	return 0, false
 }
-
-// GroupOf returns the ID of the Raft group of a cluster.
-func GroupOf(cluster uuid.UUID) raft.GroupID { return groups.RaftID(cluster) }

@@ -66,7 +66,7 @@ func (s *Server) budget() budget {
 }
 
 // Dial opens a connection to another server, and counts it against this server's limit on open
-// files. Use it for hub.Config.Dial.
+// files. hub.Mount uses it.
 func (s *Server) Dial(ctx context.Context, network, address string) (net.Conn, error) {
 	return s.connections.streams.Wrap((&net.Dialer{}).DialContext)(ctx, network, address)
 }

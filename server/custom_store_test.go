@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/store"
 )
 

@@ -11,7 +11,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 )
 
 // divergingKV stores one value incorrectly, without changing its length.

@@ -4,32 +4,14 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/google/uuid"
-
 	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// FirstGroup is the name of the Raft group that every server runs. A request whose path does not
-// name a group goes to this group.
-const FirstGroup = wire.FirstGroup
-
-// MaxGroups is the maximum number of Raft groups on a server, including FirstGroup.
-const MaxGroups = wire.MaxGroups
-
-// CheckGroup returns an error if name is not a valid group name. A name starts with a letter and
-// has up to 32 lower-case letters, digits and hyphens.
-func CheckGroup(name string) error { return catalog.CheckName(name) }
-
-// ClusterOf returns the UUID that identifies a Raft group of a cluster. FirstGroup has the
-// cluster's own UUID. The UUID of any other group is derived from the cluster's UUID and the
-// group's name.
-func ClusterOf(cluster uuid.UUID, group string) uuid.UUID { return catalog.ID(cluster, group) }
-
-// Groups returns this server's view of each Raft group, starting with FirstGroup. It returns nil
-// before Start.
+// Groups returns this server's view of each Raft group, starting with wire.FirstGroup. It returns
+// nil before Start.
 func (s *Server) Groups() []wire.GroupStatus {
 	if !s.serving.Load() {
 		return nil
@@ -40,10 +22,10 @@ func (s *Server) Groups() []wire.GroupStatus {
 // validateGroups returns an error if c.Groups has invalid, duplicate or too many names.
 func (c *Config) validateGroups() error {
 	for i, name := range c.Groups {
-		if err := CheckGroup(name); err != nil {
+		if err := catalog.CheckName(name); err != nil {
 			return fmt.Errorf("Groups: %w", err)
 		}
-		if c.CustomStore != nil && name != FirstGroup {
+		if c.CustomStore != nil && name != wire.FirstGroup {
 			return fmt.Errorf("Groups contains %s, but CustomStore holds only one group; further "+
 				"groups need a built-in store", name)
 		}
@@ -51,9 +33,9 @@ func (c *Config) validateGroups() error {
 			return fmt.Errorf("Groups contains %s twice", name)
 		}
 	}
-	if len(c.Groups) >= MaxGroups {
+	if len(c.Groups) >= wire.MaxGroups {
 		return fmt.Errorf("Groups has %d names; a server has at most %d groups, with the first one",
-			len(c.Groups), MaxGroups)
+			len(c.Groups), wire.MaxGroups)
 	}
 	return nil
 }

@@ -84,7 +84,7 @@ func TestAnUnknownGroupIsNamed(t *testing.T) {
 		t.Errorf("a group answers %d to peers", a.status)
 	}
 	for _, names := range [][]string{{"A"}, {"a", "a"}, {""}, {"-a"}, {strings.Repeat("a", 33)},
-		make([]string, server.MaxGroups)} {
+		make([]string, wire.MaxGroups)} {
 		cfg := c.config(1)
 		cfg.Groups = names
 		if _, err := server.New(cfg); err == nil || !strings.Contains(err.Error(), "Groups") {

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -15,7 +16,7 @@ func TestARequestForAnotherClusterIsRefused(t *testing.T) {
 	t.Parallel()
 	c := newCluster(t, 1, func(cfg *server.Config) { cfg.Groups = []string{"a"} })
 	for prefix, id := range map[string]uuid.UUID{"/v1": c.uuid,
-		"/v1/groups/a": server.ClusterOf(c.uuid, "a")} {
+		"/v1/groups/a": catalog.ID(c.uuid, "a")} {
 		a := c.must(1, "PUT", prefix+"/kv/x", "1", wire.HeaderCluster, strings.ToUpper(id.String()))
 		if got := a.header.Get(wire.HeaderCluster); got != id.String() {
 			t.Errorf("%s responds as the cluster %q, want %v", prefix, got, id)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 )
 
@@ -20,7 +21,7 @@ func TestMetricsCountRequestsAndSnapshots(t *testing.T) {
 	for i := range 10 {
 		c.must(id, "PUT", fmt.Sprint("/v1/kv/", i), "v")
 	}
-	c.must(id, "PUT", "/v1/kv/large", strings.Repeat("v", server.MaxValue))
+	c.must(id, "PUT", "/v1/kv/large", strings.Repeat("v", machine.MaxValue))
 	c.must(id, "GET", "/v1/kv/large", "")
 	c.ask(id, "GET", "/v1/kv/none", "")
 	c.ask(id, "BREW", "/v1/kv/none", "")

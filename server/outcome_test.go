@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/wire"
@@ -49,7 +50,7 @@ func TestACallIsRefusedOnlyIfItHadNoEffect(t *testing.T) {
 			"panic":   after(func(context.Context) { panic("no") }),
 			"commit":  after(propose),
 			"oversize": after(func(ctx context.Context) {
-				_, _, _ = s.Propose(ctx, make([]byte, 2*server.MaxValue))
+				_, _, _ = s.Propose(ctx, make([]byte, 2*machine.MaxValue))
 			}),
 			"detached": after(func(context.Context) {
 				var worker sync.WaitGroup

@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/node/groups"
 	"github.com/raftarium/raftarium/server/internal/node/peers"
 	"github.com/raftarium/raftarium/server/wire"
 )
@@ -51,12 +52,12 @@ type (
 )
 
 func (c *cluster) hello() peers.Hello {
-	return peers.Hello{Version: 1, Group: uint64(server.GroupOf(c.uuid)), Cluster: c.uuid,
+	return peers.Hello{Version: 1, Group: uint64(groups.RaftID(c.uuid)), Cluster: c.uuid,
 		From: 2, Boot: 7, Process: 1}
 }
 
 func (c *cluster) message() raft.Message {
-	return raft.Message{ID: 1, Group: server.GroupOf(c.uuid), From: 2, FromBoot: 7, To: 1, Term: 1,
+	return raft.Message{ID: 1, Group: groups.RaftID(c.uuid), From: 2, FromBoot: 7, To: 1, Term: 1,
 		Body: &raft.RequestVote{ForTerm: 1}}
 }
 

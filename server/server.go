@@ -10,8 +10,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/events/describe"
@@ -123,15 +125,16 @@ func New(cfg Config) (*Server, error) {
 	read := metrics.Config{Status: s.Status, Build: c.Build, Peers: peers.Version,
 		Lag:    func() map[raft.NodeID]raft.Index { return s.node.Load().Lag() },
 		Bodies: func() int64 { return s.api.Bodies() }, Dir: c.Dir}
-	s.api = &api.Service{Book: s.book, Meter: metrics.New(&read), Timeout: c.Timeout,
-		Guard: &Guard{Bind: c.Listen, Hosts: append([]string{address.Host(c.own())},
-			c.AllowHosts...), Origins: c.AllowOrigins, Token: s.credentials.Token.Current(),
-			Secret: s.credentials.Secret.Current(), Credentials: s.credentials,
-			Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert,
-			TokenOptional: c.TokenOptional},
-		StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
-		AllowFaults: c.AllowFaults, Build: c.Build, Callbacks: s.callbacks,
-		Handlers: map[string]func(context.Context, []byte) ([]byte, error){}}
+	guard := &Guard{Bind: c.Listen, Hosts: append([]string{address.Host(c.own())}, c.AllowHosts...),
+		Origins: c.AllowOrigins, Token: s.credentials.Token.Current(),
+		Secret: s.credentials.Secret.Current(), Credentials: s.credentials,
+		Mutual: c.TLS.CA != "", Verified: c.TLS.CA != "", ClientAuth: c.TLS.RequireCert,
+		TokenOptional: c.TokenOptional}
+	s.api = &api.Service{Meter: metrics.New(&read),
+		Handlers: map[string]func(context.Context, []byte) ([]byte, error){},
+		Shared: api.Shared{Book: s.book, Guard: guard, Callbacks: s.callbacks, Timeout: c.Timeout,
+			StreamTime: c.StreamTime, MaxWaiting: c.MaxWaiting, MaxBytes: c.MaxBytes,
+			AllowFaults: c.AllowFaults, Build: c.Build}}
 	settings := c.groupsConfig()
 	settings.Node.Failure = s.failed
 	s.groups = groups.New(settings, s.api)
@@ -149,7 +152,7 @@ func (c *Config) checkRestoreFinished() error {
 		return nil
 	}
 	if c.FS == nil {
-		return unfinished.Check(store.ReadOnly(), c.Dir)
+		return unfinished.Check(logstore.ReadOnly(), c.Dir)
 	}
 	return unfinished.Check(c.FS, c.Dir)
 }
@@ -295,10 +298,6 @@ func (s *Server) notServing() *Problem {
 		Text: s.cfg.ID.String() + " is not running; call Start first, and check its error"}
 }
 
-// IdleTime is how long a server keeps an idle connection. Clients that keep connections for their
-// next request should close them earlier.
-const IdleTime = 2 * time.Minute
-
 // newHTTP makes the server of the port.
 func (s *Server) newHTTP() *http.Server {
 	return &http.Server{
@@ -307,7 +306,7 @@ func (s *Server) newHTTP() *http.Server {
 		ConnState:         s.callbacks.ConnState,
 		ReadHeaderTimeout: 5 * time.Second,
 		ReadTimeout:       30 * time.Second,
-		IdleTimeout:       IdleTime,
+		IdleTimeout:       connlimit.IdleTime,
 		MaxHeaderBytes:    16 << 10,
 		ErrorLog:          errorLog(s.cfg.Log),
 	}

@@ -15,16 +15,18 @@ import (
 
 // phraseSources are the packages whose texts the page shows. Of the simulator, it shows only the
 // refusals of commands.
-var phraseSources = []string{"internal/traces/world", "raft/check", "internal/traces/livelinear", "raft/sim/set.go",
-	"raft/sim/command.go", "internal/learn/coach", "internal/traces/framing/denial", "internal/explain/*", "internal/learn/goal",
-	"internal/learn/board", "internal/learn/board/*",
+var phraseSources = []string{"internal/traces/world", "raft/check", "internal/traces/livelinear",
+	"raft/sim/set.go", "raft/sim/command.go", "internal/learn/coach", "internal/traces/framing/denial",
+	"internal/explain/*", "internal/learn/goal", "internal/learn/board", "internal/learn/board/*",
 	"viz/sequencesvg", "internal/text/wordlist", "viz", "viz/input", "viz/internal/*", "viz/panel",
 	"viz/player", "viz/scene", "wasm/line"}
 
 // notOnThePage lists files, and the starts of single texts, that need no translation.
 var notOnThePage = []string{
 	// For the terminal and for tests.
-	"raft/check/liveness.go", "internal/testenv/momenttest/",
+	"raft/check/liveness.go",
+	// The words before a number, which are only searched for.
+	"internal/explain/labels/",
 	// Mermaid text is always in English.
 	"internal/explain/mermaid/",
 	// Errors and keywords for the authors of answers. The pages of Ask have their own test.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -129,7 +130,7 @@ func (c *Committer) next() ([]raft.Write, Observer, error) {
 	}
 	n, entries, bytes := 0, 0, 0
 	for n < len(c.waiting) && (n == 0 || entries < batchEntries && bytes < batchBytes) {
-		e, b := sizeOf(&c.waiting[n])
+		e, b := logstore.SizeOf(&c.waiting[n])
 		n, entries, bytes = n+1, entries+e, bytes+b
 	}
 	ws := c.waiting[:n:n]
@@ -172,7 +173,7 @@ func (c *Committer) write(ws []raft.Write, observer Observer) error {
 	}
 	entries, bytes := 0, 0
 	for i := range ws {
-		e, b := sizeOf(&ws[i])
+		e, b := logstore.SizeOf(&ws[i])
 		entries, bytes = entries+e, bytes+b
 	}
 	observer(entries, bytes, work, sync)
@@ -184,15 +185,4 @@ func (c *Committer) fail(err error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.failed, c.waiting = err, nil
-}
-
-// sizeOf counts a write's entries, and the bytes of their bodies and of its chunk.
-func sizeOf(w *raft.Write) (entries, bytes int) {
-	for i := range w.Entries {
-		bytes += len(w.Entries[i].Data)
-	}
-	if w.Chunk != nil {
-		bytes += len(w.Chunk.Data)
-	}
-	return len(w.Entries), bytes
 }

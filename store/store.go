@@ -1,52 +1,42 @@
 package store
 
 import (
-	"errors"
-	"fmt"
+	"io"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 )
 
 // The kinds of store, as people and the trace call them.
 const (
-	KindFile   = "file"
-	KindMemory = "memory"
+	KindFile   = logstore.KindFile
+	KindMemory = logstore.KindMemory
 )
 
 // The errors of a store.
 var (
 	// ErrClosed is returned by every call to a closed store or committer.
-	ErrClosed = errors.New("store: closed")
+	ErrClosed = logstore.ErrClosed
 	// ErrGone is returned for data that the store does not have, or no longer has: a snapshot, or a
 	// dropped part of the log.
-	ErrGone = errors.New("not in the store")
+	ErrGone = logstore.ErrGone
 	// ErrNotYet is returned for a read after the end of the log.
-	ErrNotYet = errors.New("not in the log yet")
+	ErrNotYet = logstore.ErrNotYet
 	// ErrMisuse is returned for a call that contradicts the saved data, or itself. The caller is at
 	// fault, not the disk.
-	ErrMisuse = errors.New("store: misused")
+	ErrMisuse = logstore.ErrMisuse
+	// ErrFull is returned if there is no room on the disk.
+	ErrFull = logstore.ErrFull
 	// ErrHeld is returned by FS.Lock for a file that another process has locked.
-	ErrHeld = errors.New("held by another process")
+	ErrHeld = logstore.ErrHeld
 )
-
-// misuse is an ErrMisuse with words of its own.
-type misuse string
-
-// misusef says what was wrong with a call.
-func misusef(format string, a ...any) error { return misuse(fmt.Sprintf(format, a...)) }
-
-// Error implements error.
-func (m misuse) Error() string { return string(m) }
-
-// Is makes it an ErrMisuse.
-func (misuse) Is(target error) bool { return target == ErrMisuse }
 
 // Store keeps one node's saved state. Its methods may be called by several goroutines; writes are
 // made durable in the order of the calls of Write.
 //
 // The first error of Write or SaveSnapshot that comes from the disk poisons the store: that call
 // and all later ones of whatever kind (but Close) return it. The node must stop, as nobody knows
-// what is on the disk. (That the disk is full is known before that: see File.Full.) A Write that
+// what is on the disk. A Write that
 // contradicts what is saved (a gap in the log, a cut below the base, a snapshot whose bytes are not
 // what its ref says) poisons likewise, with ErrMisuse: it is a broken node.
 //
@@ -122,12 +112,32 @@ type Store interface {
 	Kind() string
 }
 
-// keepSnapshots is how many snapshots a store holds: the newest, and one to fall back to.
-const keepSnapshots = 2
+// Streamer is a Store that writes and reads snapshots as streams, so that they need not fit into
+// memory. File and Memory implement it.
+//
+// The writer that WriteSnapshot provides must copy its input, because callers reuse their buffers.
+// A reader from OpenSnapshot or Receiver.OpenIncoming may be open during later writes. If those
+// remove its snapshot, it may fail, but it must not return other bytes.
+type Streamer interface {
+	Store
 
-// maxSnapshot is the largest snapshot that may come in, in bytes: 1 TiB.
-const maxSnapshot = 1 << 40
+	// WriteSnapshot is like SaveSnapshot, but calls write to produce the data. It returns the
+	// snapshot's reference, including its size and checksum. An error from write is wrapped with
+	// ErrMisuse, and leaves the store usable.
+	WriteSnapshot(at raft.Mark, config raft.Packed, write func(to io.Writer) error) (
+		raft.SnapshotRef, error)
 
-// maxIncoming is how many snapshots may be on their way in at once. A leader sends one; others are
-// what leaders before it left behind.
-const maxIncoming = 4
+	// OpenSnapshot verifies a snapshot and opens it for reading. It returns ErrGone if the store
+	// does not have the snapshot.
+	OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error)
+}
+
+// Receiver is a Store from which a snapshot can be read while its chunks come in. File and Memory
+// are Receivers.
+type Receiver interface {
+	Store
+
+	// OpenIncoming opens the first size bytes of a snapshot whose chunks were written up to there.
+	// It returns ErrGone if the store does not have them. It waits for a write under way.
+	OpenIncoming(ref raft.SnapshotRef, size uint64) (io.ReadCloser, error)
+}

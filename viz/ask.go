@@ -32,7 +32,7 @@ const (
 	// animations in it have ended.
 	AskFrame = "frame"
 	// AskClients asks for what clients asked and were told from the event of ordinal A on, as a
-	// batch of package told and not as JSON.
+	// batch of package livelinear and not as JSON.
 	AskClients = "clients"
 )
 

@@ -127,7 +127,7 @@ func describe(v *visitor) string {
 	return b.String()
 }
 
-// shownEvents is how many of the last events describe lists. The tests of package world have the
+// shownEvents is how many of the last events describe lists. The tests of package eventtext have the
 // sentences of all events.
 const shownEvents = 3
 

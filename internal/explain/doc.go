@@ -17,8 +17,8 @@
 //  5. Package status defines when each kind of statement is true, and its text.
 //
 // Package condition declares the kinds of problem that the first, fourth and fifth of these name.
-// Package ruleoff removes from the sentence about an event a reason that a bug has made untrue.
-// Package latencytext removes a cause that a real server cannot know.
+// Package eventtext words single events, and package eventicon names their icons.
+// Package labels gives servers, indexes and terms the numbers that the analysis board has for them.
 // Package history stores a live cluster's important events, and groups them into episodes.
 // Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.
@@ -35,9 +35,9 @@
 // assessment derives conditions, such as a slow disk, from those reports. Nothing in Raft depends
 // on the reports or the conditions. internal/explain/condition declares each kind of condition
 // once. For etcd, attach writes the same reports from the members' metrics
-// (server/internal/tools/attach/etcd/inference). Some faults match no condition. The web UI therefore
-// reports that a cluster is healthy or can tolerate a fault only if it has positive evidence of
-// that. It detects outages from the absence of commits.
+// (server/internal/tools/attach/etcd/inference). Some faults match no condition. The web UI
+// therefore reports that a cluster is healthy or can tolerate a fault only if it has positive
+// evidence of that. It detects outages from the absence of commits.
 //
 // Each server also keeps a history of its important events, with its measurements of failovers and
 // conditions. The hub merges these histories, and the web UI groups their events into episodes

@@ -57,8 +57,8 @@
 //	unitcheck    tests one server on every small case, and describes the smallest that fails
 //	leveltest    runs unitcheck and then the cluster tests, for the page and for the command
 //
-// The user interfaces are elsewhere. server/internal/tools/lab has the command's loop, its reports and
-// its web server, which need the server's packages. wasm/lab is the page's Web Worker.
+// The user interfaces are elsewhere. server/internal/tools/lab has the command's loop, its reports
+// and its web server, which need the server's packages. wasm/lab is the page's Web Worker.
 //
 // # Invariants
 //

@@ -1,10 +1,10 @@
-// Package learn groups the packages that teach Raft: the course, the answers, the museum of bugs
-// and the analysis board. It has no code of its own.
+// Package learn groups the packages that teach Raft: the course, the answers and the analysis
+// board. It has no code of its own. The museum of bugs is in internal/runs/museum.
 //
-// Most of the content is in text files, which extend the scenario language (internal/runs/scenario). Each is
-// a script for the simulator with captions, and with claims that the run must fulfil.
-// scripts/build-wasm runs the scripts and writes the results for the page, whose JavaScript is in
-// static/features.
+// Most of the content is in text files, which extend the scenario language
+// (internal/runs/scenario). Each is a script for the simulator with captions, and with claims that
+// the run must fulfil. scripts/build-wasm runs the scripts and writes the results for the page,
+// whose JavaScript is in static/features.
 //
 // # Reading order
 //
@@ -29,12 +29,6 @@
 //	answers/pages   generates the pages under ask/, whose scripts are in static/features/ask
 //	translation     translates those pages, and other pictures, at build time
 //
-// The museum of bugs. The bugs themselves are in raft/mutant, and internal/runs/museum has runs that show
-// them:
-//
-//	bugstories      the texts about each bug (bugstories.txt)
-//	exhibits        short scripts in which a bug harms the visitor's own write or read
-//
 // The analysis board:
 //
 //	board           decides whether typed logs can occur, who can win, and which entries are safe
@@ -46,7 +40,6 @@
 //	lesson          converts a scenario into what the page plays and prints
 //	script          runs a visitor's own script within limits
 //	playback        plays a link without a browser
-//	opening         identifies the run that the page starts with
 //
 // # Where the code runs
 //

@@ -1,4 +1,4 @@
-package store
+package logstore
 
 import (
 	"fmt"
@@ -62,7 +62,7 @@ func (m *Memory) fits(more uint64) error {
 func (m *Memory) takes(ws []raft.Write) error {
 	more := uint64(0)
 	for i := range ws {
-		entries, bytes := sizeOf(&ws[i])
+		entries, bytes := SizeOf(&ws[i])
 		more += uint64(bytes + entryCost*entries)
 	}
 	err := m.fits(more)

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"

@@ -1,31 +1,31 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
 	"fmt"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 const home = "/data/n1"
 
-func openOn(disk *crashfs.FS) (*store.File, error) { return openFilled(disk, 0) }
+func openOn(disk *crashfs.FS) (*logstore.File, error) { return openFilled(disk, 0) }
 
 // openFilled opens a store that fills its segments ahead, or does not, depending on a number.
-func openFilled(disk *crashfs.FS, n int) (*store.File, error) {
-	opt := []store.FileOptions{{SegmentSize: 900, Ahead: -1}, {SegmentSize: 900, Ahead: 700},
+func openFilled(disk *crashfs.FS, n int) (*logstore.File, error) {
+	opt := []logstore.FileOptions{{SegmentSize: 900, Ahead: -1}, {SegmentSize: 900, Ahead: 700},
 		{SegmentSize: 20_000, Ahead: 12_000}}[n%3]
-	return store.OpenFileWith(home, self(), disk, opt)
+	return logstore.OpenFileWith(home, self(), disk, opt)
 }
 
 // steps runs n random steps. It gives the model of all that was acknowledged, the step that was
 // not, if any, and its error.
-func steps(f *store.File, g *storetest.Generator, n int) (*storetest.Step, error) {
+func steps(f *logstore.File, g *storetest.Generator, n int) (*storetest.Step, error) {
 	for range n {
 		s := g.Next()
 		if err := s.Do(f); err != nil {
@@ -83,7 +83,7 @@ func lose(t *testing.T, n int, seed uint64, keep crashfs.Keep) bool {
 // after is a store that was opened after a power loss, and a model of what it holds.
 type after struct {
 	disk  *crashfs.FS
-	file  *store.File
+	file  *logstore.File
 	model *storetest.Model
 }
 
@@ -223,7 +223,7 @@ func fails(t *testing.T, n int, seed uint64, cause error) bool {
 	if len(disk.Calls())-before < n {
 		return false
 	}
-	if !errors.Is(err, cause) || errors.Is(err, store.ErrMisuse) {
+	if !errors.Is(err, cause) || errors.Is(err, logstore.ErrMisuse) {
 		t.Fatalf("call %d failed, and the store said %v", n, err)
 	}
 	poisoned(t, f, g.Model, err)
@@ -232,7 +232,7 @@ func fails(t *testing.T, n int, seed uint64, cause error) bool {
 }
 
 // poisoned checks that every call gives the first error.
-func poisoned(t *testing.T, f *store.File, m *storetest.Model, first error) {
+func poisoned(t *testing.T, f *logstore.File, m *storetest.Model, first error) {
 	t.Helper()
 	_, load := f.Load()
 	_, boot := f.NextBoot()

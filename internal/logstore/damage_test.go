@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -8,10 +8,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -19,7 +19,7 @@ import (
 type lab struct {
 	testing.TB
 	disk  *crashfs.FS
-	file  *store.File
+	file  *logstore.File
 	model *storetest.Model
 }
 
@@ -86,11 +86,11 @@ func (l *lab) files(word string) []string {
 }
 
 // refused opens the store, which must say that this file is damaged, and leave everything as it is.
-func (l *lab) refused(disk *crashfs.FS, file string) *store.DamageError {
+func (l *lab) refused(disk *crashfs.FS, file string) *logstore.DamageError {
 	l.Helper()
 	names := disk.Names()
 	_, err := openOn(disk)
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if !errors.As(err, &damage) {
 		l.Fatalf("opening gives %v, want damage in %s", err, file)
 	}
@@ -140,7 +140,7 @@ func TestEveryBit(t *testing.T) {
 func judge(t *testing.T, disk *crashfs.FS, want, cut *storetest.Model, where string) string {
 	t.Helper()
 	f, err := openOn(disk)
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if errors.As(err, &damage) {
 		return "damage"
 	}
@@ -214,7 +214,7 @@ func TestVoteSurvives(t *testing.T) {
 
 // stillDoubtful opens a store again whose tail was cut at the last opening: the doubt is not gone
 // with the bytes that caused it.
-func stillDoubtful(t *testing.T, f *store.File, disk *crashfs.FS) {
+func stillDoubtful(t *testing.T, f *logstore.File, disk *crashfs.FS) {
 	t.Helper()
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
@@ -368,7 +368,7 @@ func TestOlderSnapshot(t *testing.T) {
 	if notes := strings.Join(l.file.Report().Notes, "\n"); !strings.Contains(notes, snaps[1]) {
 		t.Errorf("the report does not name %s:\n%s", snaps[1], notes)
 	}
-	if _, err := l.file.Snapshot(newer); !errors.Is(err, store.ErrGone) {
+	if _, err := l.file.Snapshot(newer); !errors.Is(err, logstore.ErrGone) {
 		t.Errorf("the damaged snapshot: %v", err)
 	}
 	l.disk.Flip(snaps[0], 140, 1)
@@ -410,19 +410,19 @@ func TestIdentity(t *testing.T) {
 		t.Fatal("the directory has no id")
 	}
 	_, err := openOn(l.disk)
-	if !errors.Is(err, store.ErrHeld) || !strings.Contains(err.Error(), home) {
+	if !errors.Is(err, logstore.ErrHeld) || !strings.Contains(err.Error(), home) {
 		t.Errorf("a second open: %v", err)
 	}
 	if err := l.file.Close(); err != nil {
 		t.Fatal(err)
 	}
-	for want, id := range map[string]store.Identity{
+	for want, id := range map[string]logstore.Identity{
 		"belongs to S1, not to S2": {Cluster: mine.Cluster, Node: 2},
 		"belongs to S1 of cluster 01020300-0000-0000-0000-000000000000, not to S1 of cluster 09": {
 			Cluster: [16]byte{9}, Node: 1},
 		"of S1, but 09000000-": {Cluster: mine.Cluster, Node: 1, Data: [16]byte{9}},
 	} {
-		_, err := store.OpenFile(home, id, l.disk)
+		_, err := logstore.OpenFile(home, id, l.disk)
 		if err == nil || !strings.Contains(err.Error(), home) || !strings.Contains(err.Error(), want) {
 			t.Errorf("instead of %q: %v", want, err)
 		}
@@ -450,7 +450,7 @@ func TestForeignFiles(t *testing.T) {
 	disk := l.disk.Clone(1)
 	disk.SetBytes(seg, other.disk.Bytes(seg))
 	_, err := openOn(disk)
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if !errors.As(err, &damage) {
 		t.Errorf("a foreign segment: %v", err)
 	}
@@ -468,8 +468,8 @@ func TestNextBoot(t *testing.T) {
 	now := time.Unix(1000, 0)
 	boot := func() uint32 {
 		t.Helper()
-		f, err := store.OpenFileWith(home, self(), disk,
-			store.FileOptions{Now: func() time.Time { return now }})
+		f, err := logstore.OpenFileWith(home, self(), disk,
+			logstore.FileOptions{Now: func() time.Time { return now }})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -537,7 +537,7 @@ func TestDamagedWhileServing(t *testing.T) {
 	l.grow(1, 3)
 	ref := l.save(3)
 	l.disk.Flip(l.files(".snap")[0], 130, 2)
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if _, err := l.file.Chunk(raft.ChunkRef{Snapshot: ref, Size: 5}); !errors.As(err, &damage) {
 		t.Errorf("a chunk: %v, want damage", err)
 	}

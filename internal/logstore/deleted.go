@@ -1,4 +1,4 @@
-package store
+package logstore
 
 // If the files of a running server are deleted, its process may have the only copy of the data. The
 // store of such a server therefore avoids what would fail and stop it: it stays in its open
@@ -15,11 +15,12 @@ import (
 // place has for an offset.
 const maxDeletedSegment = 3 << 30
 
-// watchHook is an alias, so that the field in which File embeds it is not exported.
-type watchHook = logwatch.Hook
+// WatchDeletion makes the store notice and survive the deletion of its files, and returns the Watch
+// that reports it. The store must be idle.
+func (f *File) WatchDeletion() *logwatch.Watch {
+	f.watch.Activate()
 
-// retainOlderFiles registers the segments and snapshots from earlier runs with package logwatch.
-func (f *File) retainOlderFiles() {
+	// Register the segments and snapshots from earlier runs.
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, older := range f.segs[:len(f.segs)-1] {
@@ -28,6 +29,7 @@ func (f *File) retainOlderFiles() {
 	for _, ref := range f.snaps.refs() {
 		retain(&f.watch, f.fs, f.snaps.path(ref))
 	}
+	return &f.watch
 }
 
 // retain keeps a complete file readable in case it is deleted. The server can run without that, so

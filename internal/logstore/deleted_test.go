@@ -1,6 +1,6 @@
 //go:build linux || darwin || freebsd
 
-package store_test
+package logstore_test
 
 import (
 	"bytes"
@@ -11,15 +11,15 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // watchedStore is a file store on the real file system, with a few entries in each segment.
 type watchedStore struct {
-	*store.File
+	*logstore.File
 	t       *testing.T
 	dir     string
 	watch   *logwatch.Watch
@@ -27,17 +27,17 @@ type watchedStore struct {
 	last    raft.Mark
 }
 
-func newWatchedStore(t *testing.T, fsys store.FS) *watchedStore {
+func newWatchedStore(t *testing.T, fsys logstore.FS) *watchedStore {
 	s := &watchedStore{t: t, dir: filepath.Join(t.TempDir(), "data")}
 	s.open(fsys)
 	return s
 }
 
-func (s *watchedStore) open(fsys store.FS) {
-	f, err := store.OpenFileWith(s.dir, self(), fsys, store.FileOptions{SegmentSize: 1000})
+func (s *watchedStore) open(fsys logstore.FS) {
+	f, err := logstore.OpenFileWith(s.dir, self(), fsys, logstore.FileOptions{SegmentSize: 1000})
 	s.must(err)
 	s.t.Cleanup(func() { _ = f.Close() })
-	s.File, s.watch = f, logwatch.Start(f)
+	s.File, s.watch = f, f.WatchDeletion()
 }
 
 func (s *watchedStore) must(err error) {
@@ -69,10 +69,10 @@ func (s *watchedStore) snapshot() error {
 }
 
 func TestAStoreWhoseDirectoryWasDeletedKeepsWritingAndReading(t *testing.T) {
-	s := newWatchedStore(t, store.OS())
+	s := newWatchedStore(t, logstore.OS())
 	s.append(8)
 	s.must(s.Close())
-	s.open(store.OS()) // so that some segments are from an earlier run
+	s.open(logstore.OS()) // so that some segments are from an earlier run
 	s.append(8)
 	if len(s.segments()) < 5 || s.watch.Deleted() {
 		t.Fatalf("the segments are %v, and Deleted returns %t", s.segments(), s.watch.Deleted())
@@ -102,12 +102,12 @@ func TestAStoreWhoseDirectoryWasDeletedKeepsWritingAndReading(t *testing.T) {
 
 func TestADeletedSnapshotCanStillBeSent(t *testing.T) {
 	for _, isFromEarlierRun := range []bool{false, true} {
-		s := newWatchedStore(t, store.OS())
+		s := newWatchedStore(t, logstore.OS())
 		s.append(1)
 		s.must(s.snapshot())
 		if isFromEarlierRun {
 			s.must(s.Close())
-			s.open(store.OS())
+			s.open(logstore.OS())
 		}
 
 		s.must(os.RemoveAll(s.dir))
@@ -119,7 +119,7 @@ func TestADeletedSnapshotCanStillBeSent(t *testing.T) {
 }
 
 func TestSnapshotsThatTheStoreRemovesAreNotRetained(t *testing.T) {
-	s := newWatchedStore(t, store.OS())
+	s := newWatchedStore(t, logstore.OS())
 	s.append(1)
 	s.must(s.snapshot())
 	oldest, err := filepath.Glob(filepath.Join(s.dir, "snap", "*.snap"))
@@ -136,7 +136,7 @@ func TestSnapshotsThatTheStoreRemovesAreNotRetained(t *testing.T) {
 }
 
 func TestNoNewSegmentHidesADeletedOne(t *testing.T) {
-	s := newWatchedStore(t, store.OS())
+	s := newWatchedStore(t, logstore.OS())
 	s.append(1)
 	s.must(os.Remove(s.segments()[0]))
 	s.append(8)
@@ -146,7 +146,7 @@ func TestNoNewSegmentHidesADeletedOne(t *testing.T) {
 }
 
 func TestARetainedSegmentThatWasTruncatedCausesAnError(t *testing.T) {
-	s := newWatchedStore(t, store.OS())
+	s := newWatchedStore(t, logstore.OS())
 	s.append(8)
 	s.must(os.Truncate(s.segments()[0], 0))
 	s.must(os.RemoveAll(s.dir))
@@ -156,7 +156,7 @@ func TestARetainedSegmentThatWasTruncatedCausesAnError(t *testing.T) {
 }
 
 func TestSegmentsThatTheStoreRemovesAreNoDeletionAndAreNotRetained(t *testing.T) {
-	s := newWatchedStore(t, store.OS())
+	s := newWatchedStore(t, logstore.OS())
 	s.append(8)
 	oldest := s.segments()[0]
 	s.must(s.snapshot())
@@ -174,16 +174,16 @@ func TestSegmentsThatTheStoreRemovesAreNoDeletionAndAreNotRetained(t *testing.T)
 
 // statFS is the real file system, except that it passes the result of each fstat through a hook.
 type statFS struct {
-	store.FS
+	logstore.FS
 	hook func(*syscall.Stat_t) error
 }
 
 type statHandle struct {
-	store.Handle
+	logstore.Handle
 	hook func(*syscall.Stat_t) error
 }
 
-func (f statFS) Create(name string) (store.Handle, error) {
+func (f statFS) Create(name string) (logstore.Handle, error) {
 	h, err := f.FS.Create(name)
 	if err != nil {
 		return nil, err
@@ -202,7 +202,7 @@ func (h statHandle) Stat() (fs.FileInfo, error) {
 func TestASnapshotInTheMiddleOfADeletionLeavesTheStoreUsable(t *testing.T) {
 	stats, deleteAt := 0, 0
 	var s *watchedStore
-	s = newWatchedStore(t, statFS{store.OS(), func(*syscall.Stat_t) error {
+	s = newWatchedStore(t, statFS{logstore.OS(), func(*syscall.Stat_t) error {
 		stats++
 		if stats == deleteAt {
 			s.must(os.RemoveAll(s.dir))
@@ -221,7 +221,7 @@ func TestASnapshotInTheMiddleOfADeletionLeavesTheStoreUsable(t *testing.T) {
 
 func TestOnlyALostLinkCountsAsADeletion(t *testing.T) {
 	var hook func(*syscall.Stat_t) error
-	hooked := statFS{store.OS(), func(st *syscall.Stat_t) error {
+	hooked := statFS{logstore.OS(), func(st *syscall.Stat_t) error {
 		if hook == nil {
 			return nil
 		}
@@ -230,12 +230,12 @@ func TestOnlyALostLinkCountsAsADeletion(t *testing.T) {
 
 	for name, prepare := range map[string]func(*testing.T) *watchedStore{
 		"a renamed directory": func(t *testing.T) *watchedStore {
-			s := newWatchedStore(t, store.OS())
+			s := newWatchedStore(t, logstore.OS())
 			s.must(os.Rename(s.dir, s.dir+".moved"))
 			return s
 		},
 		"a closed store": func(t *testing.T) *watchedStore {
-			s := newWatchedStore(t, store.OS())
+			s := newWatchedStore(t, logstore.OS())
 			s.must(errors.Join(s.Close(), os.RemoveAll(s.dir)))
 			return s
 		},
@@ -276,9 +276,9 @@ func TestOnlyALostLinkCountsAsADeletion(t *testing.T) {
 }
 
 // noInodesFS is a file system that has free bytes, but cannot create the reserve.
-type noInodesFS struct{ store.FS }
+type noInodesFS struct{ logstore.FS }
 
-func (f noInodesFS) Create(name string) (store.Handle, error) {
+func (f noInodesFS) Create(name string) (logstore.Handle, error) {
 	if filepath.Base(name) == "reserve" {
 		return nil, &fs.PathError{Op: "open", Path: name, Err: syscall.ENOSPC}
 	}
@@ -286,8 +286,8 @@ func (f noInodesFS) Create(name string) (store.Handle, error) {
 }
 
 func TestAReserveThatCannotBeCreatedMeansAFullDisk(t *testing.T) {
-	s := newWatchedStore(t, noInodesFS{store.OS()})
-	if err := s.Reserve(1 << 10); !errors.Is(err, store.ErrFull) {
+	s := newWatchedStore(t, noInodesFS{logstore.OS()})
+	if err := s.Reserve(1 << 10); !errors.Is(err, logstore.ErrFull) {
 		t.Errorf("Reserve returns %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -65,7 +65,7 @@ func lostFiles(l *lab) {
 	for k := range len(segs) - 1 {
 		disk := l.disk.Clone(1)
 		disk.SetBytes(segs[k], nil)
-		var damage *store.DamageError
+		var damage *logstore.DamageError
 		if _, err := openOn(disk); !errors.As(err, &damage) {
 			l.Errorf("without %s: %v", segs[k], err)
 		}

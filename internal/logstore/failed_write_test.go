@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"bytes"
@@ -7,15 +7,15 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 func TestAStoreThatIsKilledWhileItWaitsForSpaceIsNotInDoubt(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
 	var killed *crashfs.FS
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{AwaitSpace: func() bool {
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{AwaitSpace: func() bool {
 		killed = disk.IfLost(crashfs.KeepAll)
 		return false
 	}})
@@ -24,11 +24,11 @@ func TestAStoreThatIsKilledWhileItWaitsForSpaceIsNotInDoubt(t *testing.T) {
 	}
 	grown(t, f, m, 100)
 	disk.Room(disk.Used() + 100_000)
-	if err := grow(f, m, 500_000); !errors.Is(err, store.ErrFull) {
+	if err := grow(f, m, 500_000); !errors.Is(err, logstore.ErrFull) {
 		t.Fatalf("the write returned %v", err)
 	}
 	killed.Room(0)
-	again, err := store.OpenFile(home, self(), killed)
+	again, err := logstore.OpenFile(home, self(), killed)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -38,9 +38,9 @@ func TestAStoreThatIsKilledWhileItWaitsForSpaceIsNotInDoubt(t *testing.T) {
 }
 
 // lateErrors loses the first write of a local snapshot, and reports that in the next call, as NFS may.
-type lateErrors struct{ store.FS }
+type lateErrors struct{ logstore.FS }
 
-func (d lateErrors) Create(name string) (store.Handle, error) {
+func (d lateErrors) Create(name string) (logstore.Handle, error) {
 	h, err := d.FS.Create(name)
 	if err != nil || !strings.HasSuffix(name, "own.tmp") {
 		return h, err
@@ -49,7 +49,7 @@ func (d lateErrors) Create(name string) (store.Handle, error) {
 }
 
 type lateFile struct {
-	store.Handle
+	logstore.Handle
 	results []error // of the next calls, which have no effect
 }
 
@@ -72,7 +72,7 @@ func (f *lateFile) WriteAt(b []byte, at int64) (int, error) {
 
 func TestASnapshotFailsIfAnEarlierWriteIsReportedAsLost(t *testing.T) {
 	m := &storetest.Model{}
-	f, err := store.OpenFileWith(home, self(), lateErrors{crashfs.New(1)}, store.FileOptions{
+	f, err := logstore.OpenFileWith(home, self(), lateErrors{crashfs.New(1)}, logstore.FileOptions{
 		Free: func() (uint64, error) { return 0, nil }, MayLeave: func(int64) bool { return true }})
 	if err != nil {
 		t.Fatal(err)
@@ -80,14 +80,14 @@ func TestASnapshotFailsIfAnEarlierWriteIsReportedAsLost(t *testing.T) {
 	grown(t, f, m, 100)
 	data := bytes.Repeat([]byte("x"), 200_000)
 	save := storetest.Step{Save: new(storetest.Ref(m.Mark(1), data)), Data: data}
-	if err := save.Do(f); !errors.Is(err, store.ErrFull) {
+	if err := save.Do(f); !errors.Is(err, logstore.ErrFull) {
 		t.Errorf("saving a snapshot with a hole returned %v", err)
 	}
 }
 
 func TestTheReserveStaysIfSpaceIsFreedJustAfterAWriteHasFailed(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Free: func() (uint64, error) {
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{Free: func() (uint64, error) {
 		disk.Room(disk.Used() + 30<<20) // an old snapshot is removed before the store measures
 		return 30 << 20, nil
 	}})
@@ -103,7 +103,7 @@ func TestTheReserveStaysIfSpaceIsFreedJustAfterAWriteHasFailed(t *testing.T) {
 
 func TestAWriteUsesTheReserveIfAQuotaIsUsedUp(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{
 		Free: func() (uint64, error) { return 30 << 20, nil }})
 	if err != nil || f.Reserve(1<<20) != nil {
 		t.Fatal(err)
@@ -117,7 +117,7 @@ func TestAWriteUsesTheReserveIfAQuotaIsUsedUp(t *testing.T) {
 
 func TestSpaceThatIsFreedDuringASnapshotIsNoticed(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Free: func() (uint64, error) {
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{Free: func() (uint64, error) {
 		_, free, err := disk.Space("")
 		return free, err
 	}})
@@ -128,7 +128,7 @@ func TestSpaceThatIsFreedDuringASnapshotIsNoticed(t *testing.T) {
 	grown(t, f, m, 500_000) // releases the reserve
 	disk.Room(disk.Used() + 30<<20)
 	if _, err := f.WriteSnapshot(m.Mark(1), "", pieces(1, func() error {
-		if err := f.Reserve(1 << 20); !errors.Is(err, store.ErrFull) || f.Left() < 29<<20 {
+		if err := f.Reserve(1 << 20); !errors.Is(err, logstore.ErrFull) || f.Left() < 29<<20 {
 			t.Errorf("%d bytes are left, want about 30 MiB; Reserve returned %v", f.Left(), err)
 		}
 		return nil

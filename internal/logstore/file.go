@@ -1,4 +1,4 @@
-package store
+package logstore
 
 import (
 	"errors"
@@ -69,7 +69,6 @@ type File struct {
 
 	progress atomic.Uint64  // see Progress
 	watch    logwatch.Watch // see deleted.go
-	watchHook
 
 	mu    chanlock.Mutex // all below
 	meta  meta
@@ -107,7 +106,6 @@ func OpenFileWith(dir string, id Identity, fsys FS, opt FileOptions) (*File, err
 		opt.Now = time.Now
 	}
 	f := &File{dir: dir, fs: fsys, opt: opt, id: id, readers: make(chan struct{}, maxReaders)}
-	f.watchHook = logwatch.NewHook(&f.watch, f.retainOlderFiles)
 	f.batch.log, f.room = &f.log, &room{dir: dir}
 	for _, d := range []string{dir, f.logDir(), f.snapDir()} {
 		if err := fsys.MkdirAll(d); err != nil {

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -10,23 +10,23 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // TestRealDisk writes, locks and opens again on a real file system, with its syncs.
 func TestRealDisk(t *testing.T) {
 	dir := t.TempDir()
-	f, err := store.OpenFile(dir, self(), store.OS())
+	f, err := logstore.OpenFile(dir, self(), logstore.OS())
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !f.Report().Formatted {
 		t.Error("a new directory is not said to be formatted")
 	}
-	_, err = store.OpenFile(dir, self(), store.OS())
+	_, err = logstore.OpenFile(dir, self(), logstore.OS())
 	if want := "store: " + dir + " is in use: its LOCK is held by another process"; err == nil ||
 		err.Error() != want {
 		t.Errorf("a second open says %v, want %s", err, want)
@@ -47,7 +47,7 @@ func TestRealDisk(t *testing.T) {
 	if err := f.Close(); err != nil {
 		t.Fatal(err)
 	}
-	again, err := store.OpenFile(dir, self(), store.OS())
+	again, err := logstore.OpenFile(dir, self(), logstore.OS())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -66,13 +66,13 @@ func TestRealDisk(t *testing.T) {
 // TestNoDirectory asks for a place where none can be.
 func TestNoDirectory(t *testing.T) {
 	dir := t.TempDir()
-	f, err := store.OpenFile(dir, self(), store.OS())
+	f, err := logstore.OpenFile(dir, self(), logstore.OS())
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer f.Close() //nolint:errcheck // nothing was written
 	below := filepath.Join(dir, "meta.a", "data")
-	if _, err := store.OpenFile(below, self(), store.OS()); err == nil ||
+	if _, err := logstore.OpenFile(below, self(), logstore.OS()); err == nil ||
 		!strings.Contains(err.Error(), below) {
 		t.Errorf("a directory in a file: %v", err)
 	}
@@ -83,14 +83,14 @@ func TestLargeEntry(t *testing.T) {
 	testenv.SkipIfShort(t)
 	l := newLab(t)
 	big := storetest.Entries(raft.Mark{}, 1, 1, func(int) []byte {
-		return make([]byte, store.MaxEntry)
+		return make([]byte, logstore.MaxEntry)
 	})
 	l.do(storetest.Step{Writes: []raft.Write{{Entries: big}}})
 	if why := storetest.Same(l.file, l.model); why != "" {
 		t.Error(why)
 	}
 	big = storetest.Entries(l.model.Mark(1), 1, 1, func(int) []byte {
-		return make([]byte, store.MaxEntry+1)
+		return make([]byte, logstore.MaxEntry+1)
 	})
 	if err := l.file.Write([]raft.Write{{Entries: big}}); err == nil {
 		t.Error("an entry that is too large was written")
@@ -121,11 +121,11 @@ func TestGarbage(t *testing.T) {
 			disk.SetBytes(name, b[:len(b)-rng.IntN(2)*rng.IntN(len(b))])
 		}
 		look := disk.Clone(seed)
-		if err := store.Walk(home, look, func(*store.Item) error { return nil }); err != nil {
+		if err := logstore.Walk(home, look, func(*logstore.Item) error { return nil }); err != nil {
 			t.Errorf("seed %d, walking: %v", seed, err)
 		}
 		_, err := openOn(disk)
-		var damage *store.DamageError
+		var damage *logstore.DamageError
 		switch {
 		case err == nil:
 			opened++
@@ -175,27 +175,27 @@ func TestLookingKeepsNobodyOut(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "LOCK")
 	var lookers sync.WaitGroup
 	var over atomic.Bool
-	take := func(fsys store.FS) error {
+	take := func(fsys logstore.FS) error {
 		lock, err := fsys.Lock(path)
 		if err == nil {
 			err = lock.Close()
 		}
 		return err
 	}
-	if err := take(store.OS()); err != nil {
+	if err := take(logstore.OS()); err != nil {
 		t.Fatal(err)
 	}
 	for range 2 {
 		lookers.Go(func() {
 			for !over.Load() {
-				if err := take(store.ReadOnly()); err != nil && !errors.Is(err, store.ErrHeld) {
+				if err := take(logstore.ReadOnly()); err != nil && !errors.Is(err, logstore.ErrHeld) {
 					t.Error(err)
 				}
 			}
 		})
 	}
 	for n := range 2000 {
-		if err := take(store.OS()); err != nil {
+		if err := take(logstore.OS()); err != nil {
 			t.Errorf("the lock is taken for the %d. time: %v", n, err)
 			break
 		}
@@ -213,10 +213,10 @@ func TestOneOfManyHasTheLock(t *testing.T) {
 		locks := make(chan io.Closer, 4)
 		for range cap(locks) {
 			all.Go(func() {
-				lock, err := store.OS().Lock(path)
+				lock, err := logstore.OS().Lock(path)
 				if err == nil {
 					locks <- lock
-				} else if !errors.Is(err, store.ErrHeld) {
+				} else if !errors.Is(err, logstore.ErrHeld) {
 					t.Error(err)
 				}
 			})
@@ -225,7 +225,7 @@ func TestOneOfManyHasTheLock(t *testing.T) {
 		if len(locks) != 1 {
 			t.Fatalf("%d have the lock", len(locks))
 		}
-		if _, err := store.ReadOnly().Lock(path); !errors.Is(err, store.ErrHeld) {
+		if _, err := logstore.ReadOnly().Lock(path); !errors.Is(err, logstore.ErrHeld) {
 			t.Errorf("who looks is told %v", err)
 		}
 		if err := (<-locks).Close(); err != nil {

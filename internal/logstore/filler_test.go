@@ -1,14 +1,14 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -16,7 +16,7 @@ import (
 func filled(t *testing.T) (disk *crashfs.FS, segment string, from, to int) {
 	t.Helper()
 	disk = crashfs.New(1)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -36,7 +36,7 @@ func TestMostBatchesChangeNoLength(t *testing.T) {
 	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	disk := crashfs.New(1)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -60,7 +60,7 @@ func TestALostSectorIsNoEnd(t *testing.T) {
 	b := disk.Bytes(segment)
 	clear(b[from:to])
 	disk.SetBytes(segment, b)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil || !f.Report().Doubtful {
 		t.Errorf("%v, %+v", err, f.Report())
 	}
@@ -71,7 +71,7 @@ func TestChangedFillerIsNoDoubt(t *testing.T) {
 	disk, segment, _, to := filled(t)
 	disk.Flip(segment, to, 0)
 	disk.Flip(segment, to+99, 0)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -91,12 +91,12 @@ func TestAShortenedSegmentIsInDoubt(t *testing.T) {
 	for _, at := range []int{from, 192} {
 		disk := whole.Clone(1)
 		disk.SetBytes(segment, disk.Bytes(segment)[:at])
-		in, err := store.Inspect(home, disk)
+		in, err := logstore.Inspect(home, disk)
 		if err != nil || !in.Report.Doubtful {
 			t.Errorf("%d bytes: an inspection finds %+v, %v", at, in, err)
 		}
 		for again := range 2 { // the verdict stays when it is opened again
-			f, err := store.OpenFile(home, self(), disk)
+			f, err := logstore.OpenFile(home, self(), disk)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -112,7 +112,7 @@ func TestAShortenedSegmentIsInDoubt(t *testing.T) {
 func TestTheSegmentBehindATornOne(t *testing.T) {
 	disk, segment, from, _ := filled(t)
 	disk.Flip(segment, from+30, 0) // the last batch is taken for a torn one
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil || !f.Report().Doubtful {
 		t.Fatal(err, f.Report())
 	}
@@ -123,8 +123,8 @@ func TestTheSegmentBehindATornOne(t *testing.T) {
 	for _, left := range [][]byte{nil, {}} { // without the file, and with an empty one
 		found := disk.Restart(crashfs.KeepAll)
 		found.SetBytes(next, left)
-		var damage *store.DamageError
-		if _, err := store.OpenFile(home, self(), found); !errors.As(err, &damage) {
+		var damage *logstore.DamageError
+		if _, err := logstore.OpenFile(home, self(), found); !errors.As(err, &damage) {
 			t.Errorf("without %s: %v", next, err)
 		}
 	}

@@ -1,14 +1,14 @@
-package store_test
+package logstore_test
 
 import (
 	"hash/crc32"
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -52,7 +52,7 @@ func TestFormatIsFrozen(t *testing.T) {
 	disk := crashfs.New(1)
 	id := self()
 	id.Data = [16]byte{7}
-	f, err := store.OpenFileWith(home, id, disk, store.FileOptions{Ahead: 100})
+	f, err := logstore.OpenFileWith(home, id, disk, logstore.FileOptions{Ahead: 100})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -82,7 +82,7 @@ func TestOtherFormat(t *testing.T) {
 	} {
 		l := newLab(t)
 		for _, name := range l.files("meta.") {
-			l.disk.SetBytes(name, store.Reformat(l.disk.Bytes(name), format))
+			l.disk.SetBytes(name, logstore.Reformat(l.disk.Bytes(name), format))
 		}
 		before := l.disk.Names()
 		_, err := openOn(l.disk.Clone(1))

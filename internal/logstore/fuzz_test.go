@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"encoding/binary"
@@ -6,9 +6,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -146,10 +146,10 @@ func FuzzReplay(f *testing.F) {
 }
 
 // records reads records: kind, flags, length, payload.
-func records(b []byte) (rs []store.Forged) {
+func records(b []byte) (rs []logstore.Forged) {
 	for len(b) >= 3 && len(rs) < 64 {
 		n := min(int(b[2]), len(b)-3)
-		rs = append(rs, store.Forged{Kind: b[0], Flags: b[1], Payload: b[3 : 3+n]})
+		rs = append(rs, logstore.Forged{Kind: b[0], Flags: b[1], Payload: b[3 : 3+n]})
 		b = b[3+n:]
 	}
 	return rs

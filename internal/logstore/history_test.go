@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -11,9 +11,9 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -43,8 +43,8 @@ const (
 // seed is where the steps of the history, and the chance in what a power loss leaves, come from.
 const seed = 1
 
-func openHistory(disk store.FS) (*store.File, error) {
-	return store.OpenFileWith(home, self(), disk, store.FileOptions{SegmentSize: 3000, Ahead: 700})
+func openHistory(disk logstore.FS) (*logstore.File, error) {
+	return logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{SegmentSize: 3000, Ahead: 700})
 }
 
 // TestHistory loses power before each call of a history, tears each of its writes and flips the bits
@@ -127,7 +127,7 @@ func (h *history) loses(name string, at int64, b []byte) {
 	}
 }
 
-func (h *history) count(what string, f *store.File, err error) {
+func (h *history) count(what string, f *logstore.File, err error) {
 	how := clean
 	switch {
 	case err != nil:
@@ -187,8 +187,8 @@ func (h *history) flips() {
 }
 
 // hurt says what is silently wrong in a store that was opened with a flipped bit.
-func (h *history) hurt(f *store.File, err error, want, before *storetest.Model) string {
-	var damage *store.DamageError
+func (h *history) hurt(f *logstore.File, err error, want, before *storetest.Model) string {
+	var damage *logstore.DamageError
 	if errors.As(err, &damage) {
 		return ""
 	}
@@ -226,18 +226,18 @@ type watched struct {
 }
 
 type watchedFile struct {
-	store.Handle
+	logstore.Handle
 	name string
 	h    *history
 }
 
-func (w watched) Create(name string) (store.Handle, error) {
+func (w watched) Create(name string) (logstore.Handle, error) {
 	w.h.loses(name, 0, nil)
 	f, err := w.FS.Create(name)
 	return watchedFile{f, name, w.h}, err
 }
 
-func (w watched) Open(name string) (store.Handle, error) {
+func (w watched) Open(name string) (logstore.Handle, error) {
 	f, err := w.FS.Open(name)
 	return watchedFile{f, name, w.h}, err
 }

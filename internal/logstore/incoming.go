@@ -1,4 +1,4 @@
-package store
+package logstore
 
 import (
 	"errors"
@@ -8,21 +8,6 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
-)
-
-// Receiver is a Store from which a snapshot can be read while its chunks come in. File and Memory
-// are Receivers.
-type Receiver interface {
-	Store
-
-	// OpenIncoming opens the first size bytes of a snapshot whose chunks were written up to there.
-	// It returns ErrGone if the store does not have them. It waits for a write under way.
-	OpenIncoming(ref raft.SnapshotRef, size uint64) (io.ReadCloser, error)
-}
-
-var (
-	_ Receiver = (*File)(nil)
-	_ Receiver = (*Memory)(nil)
 )
 
 // OpenIncoming implements Receiver.

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"hash/crc32"
@@ -6,23 +6,23 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // sparse is a disk whose snapshots have so many zeros behind their headers that nobody keeps.
 type sparse struct {
-	store.FS
+	logstore.FS
 	zeros int64
 }
 
 type sparseFile struct {
-	store.Handle
+	logstore.Handle
 	zeros int64
 }
 
-func (s sparse) Open(name string) (store.Handle, error) {
+func (s sparse) Open(name string) (logstore.Handle, error) {
 	f, err := s.FS.Open(name)
 	if err != nil || !strings.HasSuffix(name, ".snap") {
 		return f, err
@@ -61,7 +61,7 @@ func TestLargeSnapshot(t *testing.T) {
 	path, head, end := l.file.ForgeSnapshot(ref)
 	l.disk = l.disk.Restart(crashfs.KeepNone)
 	l.disk.SetBytes(path, slices.Concat(head, end))
-	f, err := store.OpenFile(home, self(), sparse{l.disk, size})
+	f, err := logstore.OpenFile(home, self(), sparse{l.disk, size})
 	if err != nil {
 		t.Fatal(err)
 	}

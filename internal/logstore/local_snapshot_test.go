@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"bytes"
@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -96,14 +96,14 @@ func TestASnapshotThatIsNotCompleted(t *testing.T) {
 	l.grow(1, 3)
 	before, broken := l.disk.Used(), errors.New("the machine is broken")
 	_, err := l.file.WriteSnapshot(l.model.Mark(3), "", pieces(2, func() error { return broken }))
-	if !errors.Is(err, broken) || !errors.Is(err, store.ErrMisuse) || l.disk.Used() != before {
+	if !errors.Is(err, broken) || !errors.Is(err, logstore.ErrMisuse) || l.disk.Used() != before {
 		t.Errorf("%v, and %d bytes became %d", err, before, l.disk.Used())
 	}
 	l.grow(1, 1)
 	if _, err := l.file.WriteSnapshot(raft.Mark{Index: 9}, "", pieces(2, func() error {
 		t.Error("the machine is asked for a state that does not match the log")
 		return nil
-	})); !errors.Is(err, store.ErrMisuse) {
+	})); !errors.Is(err, logstore.ErrMisuse) {
 		t.Errorf("a snapshot after the end of the log: %v", err)
 	}
 	l.save(4)

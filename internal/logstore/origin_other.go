@@ -1,6 +1,6 @@
 //go:build !linux
 
-package store
+package logstore
 
 // origin is not implemented on this platform, so copied directories are not detected.
 func (osFS) origin(string) (origin, error) { return origin{}, nil }

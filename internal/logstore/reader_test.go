@@ -1,13 +1,13 @@
-package store_test
+package logstore_test
 
 import (
 	"encoding/binary"
 	"hash/crc32"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -98,7 +98,7 @@ func (s *stranger) run(p []byte, kind byte) {
 // TestAnotherProgramCanReadIt reads a log as its documentation says.
 func TestAnotherProgramCanReadIt(t *testing.T) {
 	disk := crashfs.New(1)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err != nil {
 		t.Fatal(err)
 	}

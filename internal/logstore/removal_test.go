@@ -1,6 +1,6 @@
 //go:build unix
 
-package store_test
+package logstore_test
 
 import (
 	"io/fs"
@@ -11,9 +11,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -34,7 +34,7 @@ func (b *busyFS) Remove(name string) error {
 	return b.FS.Remove(name)
 }
 
-func (b *busyFS) Open(name string) (store.Handle, error) {
+func (b *busyFS) Open(name string) (logstore.Handle, error) {
 	if b.gate != nil {
 		b.opening.Add(1)
 		<-b.gate
@@ -44,7 +44,7 @@ func (b *busyFS) Open(name string) (store.Handle, error) {
 
 func newBusyLab(t *testing.T) (*lab, *busyFS) {
 	disk := &busyFS{FS: crashfs.New(3)}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{SegmentSize: 600})
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{SegmentSize: 600})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +103,7 @@ func TestAStartWaitsForALeftoverFileThatIsOpen(t *testing.T) {
 		if err := l.file.Close(); err != nil {
 			t.Fatal(err)
 		}
-		f, err := store.OpenFile(home, self(), disk)
+		f, err := logstore.OpenFile(home, self(), disk)
 		if err != nil {
 			t.Fatal(err)
 		}

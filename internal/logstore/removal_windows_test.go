@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"os"
@@ -7,14 +7,14 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // scannedFS opens every new file for a second, as a virus scanner does.
-type scannedFS struct{ store.FS }
+type scannedFS struct{ logstore.FS }
 
-func (s scannedFS) Create(name string) (store.Handle, error) {
+func (s scannedFS) Create(name string) (logstore.Handle, error) {
 	h, err := s.FS.Create(name)
 	if err != nil {
 		return nil, err
@@ -31,8 +31,8 @@ func TestAVirusScannerDoesNotFailTheStore(t *testing.T) {
 		model := &storetest.Model{}
 		for seed := range uint64(3) {
 			steps := storetest.NewGenerator(seed, model)
-			f, err := store.OpenFileWith(dir, self(), scannedFS{unsynced{store.OS()}},
-				store.FileOptions{SegmentSize: 1500})
+			f, err := logstore.OpenFileWith(dir, self(), scannedFS{unsynced{logstore.OS()}},
+				logstore.FileOptions{SegmentSize: 1500})
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -6,10 +6,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -26,13 +26,13 @@ func TestNobodyVotesTwiceAfterRenew(t *testing.T) {
 	l.state(3, 2)
 	l.grow(3, 30)
 	l.save(20)
-	heir := store.Identity{Cluster: self().Cluster, Node: 4}
+	heir := logstore.Identity{Cluster: self().Cluster, Node: 4}
 	refused, kept := 0, 0
 	for n := 1; ; n++ {
 		for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepAll, crashfs.KeepSome} {
 			disk := l.disk.Clone(uint64(n))
 			disk.CrashAt(n)
-			_, err := store.Renew(home, heir, disk)
+			_, err := logstore.Renew(home, heir, disk)
 			if err == nil && !disk.Down() {
 				if refused == 0 || kept == 0 {
 					t.Errorf("%d times refused, %d times kept", refused, kept)
@@ -49,10 +49,10 @@ func TestNobodyVotesTwiceAfterRenew(t *testing.T) {
 			default:
 				kept++
 			}
-			if _, err := store.Renew(home, heir, disk); err != nil {
+			if _, err := logstore.Renew(home, heir, disk); err != nil {
 				t.Fatalf("call %d, done again: %v", n, err)
 			}
-			f, err := store.OpenFile(home, heir, disk)
+			f, err := logstore.OpenFile(home, heir, disk)
 			if err != nil {
 				t.Fatalf("call %d, the new server: %v", n, err)
 			}
@@ -77,7 +77,7 @@ func TestInspectIsWhatAStartFinds(t *testing.T) {
 			disk := whole.Clone(1)
 			disk.Flip(name, at, uint(at)%8)
 			calls := len(disk.Calls())
-			in, err := store.Inspect(home, disk)
+			in, err := logstore.Inspect(home, disk)
 			if err != nil {
 				t.Fatalf("%s byte %d: %v", name, at, err)
 			}
@@ -87,7 +87,7 @@ func TestInspectIsWhatAStartFinds(t *testing.T) {
 				}
 			}
 			f, err := openOn(disk)
-			var damage *store.DamageError
+			var damage *logstore.DamageError
 			switch {
 			case errors.As(err, &damage):
 				seen["refused"]++
@@ -125,8 +125,8 @@ func TestInspectWhatWasCutShort(t *testing.T) {
 		}
 		for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepAll, crashfs.KeepSome} {
 			found := disk.Restart(keep)
-			in, err := store.Inspect(home, found)
-			if err != nil && !errors.Is(err, store.ErrNoStore) || err == nil && in.Damage != nil {
+			in, err := logstore.Inspect(home, found)
+			if err != nil && !errors.Is(err, logstore.ErrNoStore) || err == nil && in.Damage != nil {
 				t.Errorf("call %d: %+v, %v", n, in, err)
 			}
 			if _, err := openOn(found); err != nil {
@@ -141,8 +141,8 @@ func TestInspectWhatWasCutShort(t *testing.T) {
 func TestInspectBesideARunningNode(t *testing.T) {
 	testenv.SkipIfShort(t)
 	dir := t.TempDir()
-	f, err := store.OpenFileWith(dir, self(), unsynced{store.OS()},
-		store.FileOptions{SegmentSize: 20_000, Ahead: 1000})
+	f, err := logstore.OpenFileWith(dir, self(), unsynced{logstore.OS()},
+		logstore.FileOptions{SegmentSize: 20_000, Ahead: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -163,13 +163,13 @@ func TestInspectBesideARunningNode(t *testing.T) {
 	last := raft.Index(0)
 	for n := range 60 {
 		more <- struct{}{}
-		in, err := store.Inspect(dir, store.ReadOnly())
+		in, err := logstore.Inspect(dir, logstore.ReadOnly())
 		if err != nil || in.Damage != nil || !in.InUse {
 			t.Errorf("look %d: %+v, %v", n, in, err)
 			break
 		}
 		last = max(last, in.Last.Index)
-		if err := store.Walk(dir, store.ReadOnly(), func(it *store.Item) error {
+		if err := logstore.Walk(dir, logstore.ReadOnly(), func(it *logstore.Item) error {
 			if it.What == "damage" {
 				t.Errorf("look %d: %+v", n, it)
 			}

@@ -1,13 +1,13 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -91,7 +91,7 @@ func (u *unsure) again(n, m int) bool {
 
 // stays takes the power away from a store that has been opened, and finds in it what it gave, and
 // no reason for a doubt.
-func (u *unsure) stays(f *store.File, n int) {
+func (u *unsure) stays(f *logstore.File, n int) {
 	u.Helper()
 	all := outcomes(u.model, u.lost)
 	i := slices.IndexFunc(all, func(m *storetest.Model) bool { return storetest.Same(f, m) == "" })

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"bytes"
@@ -6,10 +6,10 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -17,10 +17,10 @@ import (
 const spare = 64 << 10
 
 // fullStore gives a store whose disk has just become full, and how often a batch was written.
-func fullStore(t *testing.T) (*crashfs.FS, *store.File, *storetest.Model) {
+func fullStore(t *testing.T) (*crashfs.FS, *logstore.File, *storetest.Model) {
 	t.Helper()
 	disk, m := crashfs.New(1), &storetest.Model{}
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err == nil {
 		err = f.Reserve(spare)
 	}
@@ -35,14 +35,14 @@ func fullStore(t *testing.T) (*crashfs.FS, *store.File, *storetest.Model) {
 }
 
 // grown writes an entry, which must work.
-func grown(t *testing.T, f *store.File, m *storetest.Model, size int) {
+func grown(t *testing.T, f *logstore.File, m *storetest.Model, size int) {
 	t.Helper()
 	if err := grow(f, m, size); err != nil {
 		t.Fatalf("with %d entries: %v", len(m.Entries), err)
 	}
 }
 
-func grow(f *store.File, m *storetest.Model, size int) error {
+func grow(f *logstore.File, m *storetest.Model, size int) error {
 	s := storetest.Step{Writes: []raft.Write{{Entries: storetest.Entries(m.Mark(m.Last()), 1, 1,
 		func(int) []byte { return make([]byte, size) }), HardState: true, Term: m.Term + 1}}}
 	err := s.Do(f)
@@ -59,11 +59,11 @@ func TestAFullDiskLosesNothing(t *testing.T) {
 	for range 30 {
 		grown(t, f, m, 0)
 	}
-	if err := f.Reserve(spare); !errors.Is(err, store.ErrFull) || !f.Full() {
+	if err := f.Reserve(spare); !errors.Is(err, logstore.ErrFull) || !f.Full() {
 		t.Errorf("a reserve on a full disk: %v, full: %v", err, f.Full())
 	}
 	disk.Room(disk.Used() + 3*spare/2)
-	if err := f.Reserve(spare); !errors.Is(err, store.ErrFull) || !f.Full() {
+	if err := f.Reserve(spare); !errors.Is(err, logstore.ErrFull) || !f.Full() {
 		t.Errorf("room for little more than the reserve: %v, full: %v", err, f.Full())
 	}
 	disk.Room(disk.Used() + 10*spare)
@@ -81,7 +81,7 @@ func TestASnapshotWithoutRoomIsRefused(t *testing.T) {
 	disk, f, m := fullStore(t)
 	data, used := make([]byte, 500_000), disk.Used()
 	ref := storetest.Ref(m.Mark(m.Last()), data)
-	if err := f.SaveSnapshot(ref, data); !errors.Is(err, store.ErrFull) || disk.Used() != used {
+	if err := f.SaveSnapshot(ref, data); !errors.Is(err, logstore.ErrFull) || disk.Used() != used {
 		t.Errorf("%v, and %d bytes became %d", err, used, disk.Used())
 	}
 	grown(t, f, m, 0)
@@ -118,7 +118,7 @@ func TestASnapshotNeedsRoomForItsName(t *testing.T) {
 		if len(l.disk.Calls())-before < n {
 			return
 		}
-		if !errors.Is(err, store.ErrFull) {
+		if !errors.Is(err, logstore.ErrFull) {
 			t.Errorf("call %d: %v", n, err)
 		}
 		if err := l.file.SaveSnapshot(ref, data); err != nil {
@@ -130,7 +130,7 @@ func TestASnapshotNeedsRoomForItsName(t *testing.T) {
 // A snapshot that comes in may end where the disk does: the reserve has room for the rest.
 func TestASnapshotThatCameFindsRoomToEnd(t *testing.T) {
 	disk := crashfs.New(1)
-	f, err := store.OpenFile(home, self(), disk)
+	f, err := logstore.OpenFile(home, self(), disk)
 	if err == nil {
 		err = f.Reserve(spare)
 	}
@@ -213,10 +213,10 @@ func TestAStoreWithoutAnyRoomStops(t *testing.T) {
 		for err == nil {
 			err = grow(f, m, 333*size)
 		}
-		if !errors.Is(err, store.ErrFull) || !errors.Is(f.Write(nil), store.ErrFull) {
+		if !errors.Is(err, logstore.ErrFull) || !errors.Is(f.Write(nil), logstore.ErrFull) {
 			t.Fatalf("the store says %v", err)
 		}
-		again, err := store.OpenFile(home, self(), disk.Restart(crashfs.KeepAll))
+		again, err := logstore.OpenFile(home, self(), disk.Restart(crashfs.KeepAll))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -244,7 +244,7 @@ func TestFullAtEachByte(t *testing.T) {
 		disk.Room(disk.Used() + 100*n)
 		var lost *storetest.Step
 		for range 4 {
-			if lost, err = steps(f, g, 10); err != nil && (!errors.Is(err, store.ErrFull) ||
+			if lost, err = steps(f, g, 10); err != nil && (!errors.Is(err, logstore.ErrFull) ||
 				lost.Save == nil) {
 				break
 			}
@@ -252,7 +252,7 @@ func TestFullAtEachByte(t *testing.T) {
 		}
 		if lost != nil {
 			stops++
-			if !errors.Is(err, store.ErrFull) {
+			if !errors.Is(err, logstore.ErrFull) {
 				t.Fatalf("room for %d: %v", 100*n, err)
 			}
 		}

@@ -1,12 +1,12 @@
-package store_test
+package logstore_test
 
 import (
 	"fmt"
 	"sync"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 // BenchmarkSeveralLogs writes to several stores on one disk concurrently, with one fsync per entry,
@@ -14,7 +14,7 @@ import (
 func BenchmarkSeveralLogs(b *testing.B) {
 	for _, n := range []int{1, 2, 4, 8} {
 		b.Run(fmt.Sprint(n), func(b *testing.B) {
-			logs := make([]*store.File, n)
+			logs := make([]*logstore.File, n)
 			for i := range logs {
 				logs[i] = onDisk(b)
 			}

@@ -1,21 +1,21 @@
-package store_test
+package logstore_test
 
 import (
 	"bytes"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // shrunkStore returns a store with a large snapshot, a large log after it, a small snapshot, and
 // the given number of entries after that.
-func shrunkStore(t *testing.T, disk *crashfs.FS, entries int) (*store.File, *storetest.Model) {
+func shrunkStore(t *testing.T, disk *crashfs.FS, entries int) (*logstore.File, *storetest.Model) {
 	m := &storetest.Model{}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{Ahead: 1000})
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{Ahead: 1000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -59,7 +59,7 @@ func TestShrinkFreesSpaceAndSurvivesPowerFailures(t *testing.T) {
 				}
 			}
 			for _, keep := range []crashfs.Keep{crashfs.KeepNone, crashfs.KeepSome, crashfs.KeepAll} {
-				again, err := store.OpenFile(home, self(), disk.IfLost(keep))
+				again, err := logstore.OpenFile(home, self(), disk.IfLost(keep))
 				if err != nil {
 					t.Fatalf("power lost at call %d: %v", crash, err)
 				}
@@ -73,7 +73,7 @@ func TestShrinkFreesSpaceAndSurvivesPowerFailures(t *testing.T) {
 	}
 }
 
-func do(t *testing.T, f *store.File, m *storetest.Model, s storetest.Step) {
+func do(t *testing.T, f *logstore.File, m *storetest.Model, s storetest.Step) {
 	t.Helper()
 	if err := s.Do(f); err != nil {
 		t.Fatal(err)

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
-	"github.com/raftarium/raftarium/store"
 )
 
 // A start does not verify its snapshot a second time before it reads it. Damage after the first
@@ -38,7 +38,7 @@ func TestDamageAfterRecoveryIsReportedByTheSnapshotReader(t *testing.T) {
 		t.Fatalf("the first OpenSnapshot has read the data again: %v", err)
 	}
 	defer r.Close()
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if _, err := io.ReadFull(r, make([]byte, im.Snapshot.Size)); !errors.As(err, &damage) {
 		t.Errorf("reading returned %v", err)
 	}

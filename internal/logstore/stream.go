@@ -1,4 +1,4 @@
-package store
+package logstore
 
 import (
 	"bytes"
@@ -9,31 +9,6 @@ import (
 
 	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
-)
-
-// Streamer is a Store that writes and reads snapshots as streams, so that they need not fit into
-// memory. File and Memory implement it.
-//
-// The writer that WriteSnapshot provides must copy its input, because callers reuse their buffers.
-// A reader from OpenSnapshot or Receiver.OpenIncoming may be open during later writes. If those
-// remove its snapshot, it may fail, but it must not return other bytes.
-type Streamer interface {
-	Store
-
-	// WriteSnapshot is like SaveSnapshot, but calls write to produce the data. It returns the
-	// snapshot's reference, including its size and checksum. An error from write is wrapped with
-	// ErrMisuse, and leaves the store usable.
-	WriteSnapshot(at raft.Mark, config raft.Packed, write func(to io.Writer) error) (
-		raft.SnapshotRef, error)
-
-	// OpenSnapshot verifies a snapshot and opens it for reading. It returns ErrGone if the store
-	// does not have the snapshot.
-	OpenSnapshot(ref raft.SnapshotRef) (io.ReadCloser, error)
-}
-
-var (
-	_ Streamer = (*File)(nil)
-	_ Streamer = (*Memory)(nil)
 )
 
 // SaveSnapshot implements Store.

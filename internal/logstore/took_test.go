@@ -1,21 +1,21 @@
-package store_test
+package logstore_test
 
 import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
 // lateFiles is a disk on which it takes time to make a file.
-type lateFiles struct{ store.FS }
+type lateFiles struct{ logstore.FS }
 
 const late = 2 * time.Millisecond
 
-func (l lateFiles) Create(name string) (store.Handle, error) {
+func (l lateFiles) Create(name string) (logstore.Handle, error) {
 	for start := time.Now(); time.Since(start) < late; {
 	}
 	return l.FS.Create(name)
@@ -24,8 +24,8 @@ func (l lateFiles) Create(name string) (store.Handle, error) {
 // TestTook tells the store's work from its syncs: a new segment belongs to the work, and what does
 // not change the log has no sync.
 func TestTook(t *testing.T) {
-	f, err := store.OpenFileWith(home, self(), lateFiles{crashfs.New(1)},
-		store.FileOptions{SegmentSize: 700})
+	f, err := logstore.OpenFileWith(home, self(), lateFiles{crashfs.New(1)},
+		logstore.FileOptions{SegmentSize: 700})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"bytes"
@@ -6,10 +6,10 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 const (
@@ -17,8 +17,8 @@ const (
 	sector = 512
 )
 
-func openSmall(disk *crashfs.FS) (*store.File, error) {
-	return store.OpenFileWith(home, self(), disk, store.FileOptions{Ahead: 4000})
+func openSmall(disk *crashfs.FS) (*logstore.File, error) {
+	return logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{Ahead: 4000})
 }
 
 // reopened opens a store twice and returns its contents. The Doubtful and Forgot flags must be the
@@ -58,7 +58,7 @@ func lastWriteIn(t *testing.T, data [16]byte,
 	disk = crashfs.New(1)
 	id := self()
 	id.Data = data
-	f, err := store.OpenFileWith(home, id, disk, store.FileOptions{Ahead: 4000})
+	f, err := logstore.OpenFileWith(home, id, disk, logstore.FileOptions{Ahead: 4000})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -141,7 +141,7 @@ func TestALostVoteIsNeverOnlyDoubtful(t *testing.T) {
 	check := func(what string, start, end int, b []byte) {
 		disk := whole.Clone(1)
 		disk.SetBytes(seg, b)
-		if in, err := store.Inspect(home, disk); err != nil || in.Damage != nil || in.Vote == 3 {
+		if in, err := logstore.Inspect(home, disk); err != nil || in.Damage != nil || in.Vote == 3 {
 			return // the store refuses to open, or still has the vote
 		}
 		if lostVotes++; !reopened(t, disk).Forgot {
@@ -223,7 +223,7 @@ func TestDoubtOfAnEarlierReleaseIsForgot(t *testing.T) {
 			t.Fatal(err)
 		}
 		for start := range 2 {
-			f, err := store.OpenFile(dir, self(), store.OS())
+			f, err := logstore.OpenFile(dir, self(), logstore.OS())
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -1,24 +1,24 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
 	"path/filepath"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
-func openWith(t *testing.T, dir string, disk *crashfs.FS, opt store.FileOptions) *store.File {
+func openWith(t *testing.T, dir string, disk *crashfs.FS, opt logstore.FileOptions) *logstore.File {
 	t.Helper()
 	opt.Ahead = 1000
 	opt.Free = func() (uint64, error) {
 		_, free, err := disk.Space(dir)
 		return free, err
 	}
-	f, err := store.OpenFileWith(dir, self(), disk, opt)
+	f, err := logstore.OpenFileWith(dir, self(), disk, opt)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -28,11 +28,11 @@ func openWith(t *testing.T, dir string, disk *crashfs.FS, opt store.FileOptions)
 func TestUsageShowsWhatRotateAndEvictFree(t *testing.T) {
 	const unit = 10_000
 	disk, m := crashfs.New(1), &storetest.Model{}
-	f := openWith(t, home, disk, store.FileOptions{})
-	check := func(err error, next raft.Index, want store.Usage) {
+	f := openWith(t, home, disk, logstore.FileOptions{})
+	check := func(err error, next raft.Index, want logstore.Usage) {
 		t.Helper()
 		u := f.Usage(next)
-		got := store.Usage{Obsolete: u.Obsolete / unit, Covered: u.Covered / unit,
+		got := logstore.Usage{Obsolete: u.Obsolete / unit, Covered: u.Covered / unit,
 			Uncovered: u.Uncovered / unit, Unsealed: u.Unsealed / unit, Partial: u.Partial / unit}
 		if err != nil || got != want || int64(disk.Used()/unit) != got.Obsolete+got.Covered+got.Uncovered {
 			t.Fatalf("got %+v and %v with %d bytes on the disk, want %+v", got, err, disk.Used(), want)
@@ -41,19 +41,19 @@ func TestUsageShowsWhatRotateAndEvictFree(t *testing.T) {
 	for range 3 {
 		grown(t, f, m, unit)
 	}
-	check(nil, 2, store.Usage{Uncovered: 3, Unsealed: 2})
-	check(f.Rotate(), 2, store.Usage{Uncovered: 3})
-	check(nil, 3, store.Usage{Covered: 3})
+	check(nil, 2, logstore.Usage{Uncovered: 3, Unsealed: 2})
+	check(f.Rotate(), 2, logstore.Usage{Uncovered: 3})
+	check(nil, 3, logstore.Usage{Covered: 3})
 	data := make([]byte, 5*unit)
-	check(f.SaveSnapshot(storetest.Ref(m.Mark(1), data), data), 3, store.Usage{Covered: 8})
-	check(f.SaveSnapshot(storetest.Ref(m.Mark(3), data), data), 3, store.Usage{Obsolete: 8, Covered: 5})
-	check(f.Write([]raft.Write{{CompactTo: m.Mark(3)}}), 3, store.Usage{Obsolete: 8, Covered: 5})
-	check(f.Evict(), 3, store.Usage{Covered: 5})
+	check(f.SaveSnapshot(storetest.Ref(m.Mark(1), data), data), 3, logstore.Usage{Covered: 8})
+	check(f.SaveSnapshot(storetest.Ref(m.Mark(3), data), data), 3, logstore.Usage{Obsolete: 8, Covered: 5})
+	check(f.Write([]raft.Write{{CompactTo: m.Mark(3)}}), 3, logstore.Usage{Obsolete: 8, Covered: 5})
+	check(f.Evict(), 3, logstore.Usage{Covered: 5})
 }
 
 func TestALeadersSnapshotFreesTheLastSegment(t *testing.T) {
 	disk := crashfs.New(1)
-	f := openWith(t, home, disk, store.FileOptions{})
+	f := openWith(t, home, disk, logstore.FileOptions{})
 	grown(t, f, &storetest.Model{}, 100_000)
 	data := []byte("the machine")
 	ref := storetest.Ref(raft.Mark{Index: 9, Term: 1, Pos: 200_000}, data)
@@ -68,8 +68,8 @@ func TestStoresShareOneReserveAndThenWaitForSpace(t *testing.T) {
 	disk, m, waits := crashfs.New(1), &storetest.Model{}, 0
 	dir := filepath.Join(home, "second")
 	disk.SetBytes(filepath.Join(dir, "reserve"), make([]byte, spare)) // from an earlier version
-	first := openWith(t, home, disk, store.FileOptions{})
-	second := openWith(t, dir, disk, store.FileOptions{ReserveOf: first, AwaitSpace: func() bool {
+	first := openWith(t, home, disk, logstore.FileOptions{})
+	second := openWith(t, dir, disk, logstore.FileOptions{ReserveOf: first, AwaitSpace: func() bool {
 		waits++
 		disk.Room(0)
 		return true
@@ -89,9 +89,9 @@ func TestStoresShareOneReserveAndThenWaitForSpace(t *testing.T) {
 }
 
 func TestASnapshotUsesAsMuchOfTheReserveAsItMay(t *testing.T) {
-	for size, want := range map[int]error{290_000: nil, 310_000: store.ErrFull} {
+	for size, want := range map[int]error{290_000: nil, 310_000: logstore.ErrFull} {
 		disk, m := crashfs.New(1), &storetest.Model{}
-		f := openWith(t, home, disk, store.FileOptions{MayLeave: func(bytes int64) bool { return bytes >= 100_000 }})
+		f := openWith(t, home, disk, logstore.FileOptions{MayLeave: func(bytes int64) bool { return bytes >= 100_000 }})
 		grown(t, f, m, 10)
 		if err := f.Reserve(400_000); err != nil {
 			t.Fatal(err)
@@ -107,10 +107,10 @@ func TestASnapshotUsesAsMuchOfTheReserveAsItMay(t *testing.T) {
 // A ledger's segments become shorter when its retention is reduced.
 func TestASmallerSegmentSizeDoesNotLookLikeTruncation(t *testing.T) {
 	disk, m := crashfs.New(1), &storetest.Model{}
-	openWith(t, home, disk, store.FileOptions{})
+	openWith(t, home, disk, logstore.FileOptions{})
 	for range 30 {
 		disk = disk.Restart(crashfs.KeepAll)
-		f := openWith(t, home, disk, store.FileOptions{SegmentSize: 2000})
+		f := openWith(t, home, disk, logstore.FileOptions{SegmentSize: 2000})
 		if f.Report().Doubtful {
 			t.Fatal(f.Report().Notes)
 		}

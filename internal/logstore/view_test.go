@@ -1,4 +1,4 @@
-package store_test
+package logstore_test
 
 import (
 	"errors"
@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 	"github.com/raftarium/raftarium/store/storetest"
 )
 
@@ -32,7 +32,7 @@ func TestAReadNeedsNoMoreThanItGives(t *testing.T) {
 	testenv.SkipIfShort(t)
 	testenv.WithoutRace(t)
 	dir, at := t.TempDir(), raft.Mark{}
-	f, err := store.OpenFile(dir, self(), unsynced{store.OS()})
+	f, err := logstore.OpenFile(dir, self(), unsynced{logstore.OS()})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -79,8 +79,8 @@ func TestAReadNeedsNoMoreThanItGives(t *testing.T) {
 func TestRotIsFoundByReads(t *testing.T) {
 	l := newLab(t)
 	l.grow(1, 9)
-	var bodies []store.Item
-	err := store.Walk(home, l.disk, func(it *store.Item) error {
+	var bodies []logstore.Item
+	err := logstore.Walk(home, l.disk, func(it *logstore.Item) error {
 		if it.What == "entry" {
 			bodies = append(bodies, *it)
 		}
@@ -93,7 +93,7 @@ func TestRotIsFoundByReads(t *testing.T) {
 		for bit := range uint(8 * b.Size) {
 			l.disk.Flip(b.File, int(b.Offset)+int(bit/8), bit)
 			_, err := l.file.Entries(1, 9, 1000)
-			var damage *store.DamageError
+			var damage *logstore.DamageError
 			if !errors.As(err, &damage) || damage.File != b.File || damage.Offset != b.Offset ||
 				!strings.Contains(damage.Found, fmt.Sprintf("entry %d", b.Index)) {
 				t.Fatalf("bit %d of entry %d was flipped: %v", bit, b.Index, err)
@@ -111,12 +111,12 @@ func TestRotIsFoundByReads(t *testing.T) {
 	}
 	name := bodies[8].File
 	l.disk.SetBytes(name, l.disk.Bytes(name)[:bodies[8].Offset+3])
-	var damage *store.DamageError
+	var damage *logstore.DamageError
 	if _, err := l.file.Entries(9, 9, 1); !errors.As(err, &damage) || damage.File != name {
 		t.Errorf("a file that was cut short: %v", err)
 	}
 	l.disk.SetBytes(name, nil)
-	if _, err := l.file.Entries(9, 9, 1); err == nil || errors.Is(err, store.ErrGone) ||
+	if _, err := l.file.Entries(9, 9, 1); err == nil || errors.Is(err, logstore.ErrGone) ||
 		!strings.Contains(err.Error(), name) {
 		t.Errorf("a file that was taken away: %v", err)
 	}
@@ -129,11 +129,11 @@ type hooked struct {
 }
 
 type hookedFile struct {
-	store.Handle
+	logstore.Handle
 	fs *hooked
 }
 
-func (h *hooked) Open(name string) (store.Handle, error) {
+func (h *hooked) Open(name string) (logstore.Handle, error) {
 	if do := h.open; do != nil && strings.HasSuffix(name, ".seg") {
 		h.open = nil
 		do()
@@ -142,7 +142,7 @@ func (h *hooked) Open(name string) (store.Handle, error) {
 	return hookedFile{f, h}, err
 }
 
-func (h *hooked) Create(name string) (store.Handle, error) {
+func (h *hooked) Create(name string) (logstore.Handle, error) {
 	f, err := h.FS.Create(name)
 	return hookedFile{f, h}, err
 }
@@ -158,7 +158,7 @@ func (f hookedFile) Sync() error {
 // newHooked gives a lab on such a disk, with short segments.
 func newHooked(t *testing.T) (*lab, *hooked) {
 	disk := &hooked{FS: crashfs.New(3)}
-	f, err := store.OpenFileWith(home, self(), disk, store.FileOptions{SegmentSize: 600})
+	f, err := logstore.OpenFileWith(home, self(), disk, logstore.FileOptions{SegmentSize: 600})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -180,7 +180,7 @@ func TestASegmentGoesWhileItIsRead(t *testing.T) {
 	if len(l.files(".seg")) >= names {
 		t.Fatal("no segment has gone, so this shows nothing")
 	}
-	if !errors.Is(err, store.ErrGone) {
+	if !errors.Is(err, logstore.ErrGone) {
 		t.Errorf("what was dropped meanwhile: %+v, %v", es, err)
 	}
 	disk.open = func() { // what stood in the removed segments is there again, as something else
@@ -232,9 +232,9 @@ func TestReadsBesideWrites(t *testing.T) {
 			for i := raft.Index(1); !over.Load(); {
 				es, err := l.file.Entries(i, i+9, 700)
 				switch {
-				case errors.Is(err, store.ErrGone):
+				case errors.Is(err, logstore.ErrGone):
 					i += 5
-				case errors.Is(err, store.ErrNotYet):
+				case errors.Is(err, logstore.ErrNotYet):
 					i -= min(i-1, 9)
 				case err != nil || es[0].Index != i:
 					t.Errorf("from %d: %+v, %v", i, es, err)
@@ -269,7 +269,7 @@ func BenchmarkRange(b *testing.B) {
 func benchmarkRange(b *testing.B, batch int) {
 	const size, long = 1 << 10, 256 << 20
 	dir, at := b.TempDir(), raft.Mark{}
-	f, err := store.OpenFile(dir, self(), unsynced{store.OS()})
+	f, err := logstore.OpenFile(dir, self(), unsynced{logstore.OS()})
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -279,7 +279,7 @@ func benchmarkRange(b *testing.B, batch int) {
 		}
 		at = raft.Mark{Index: at.Index + raft.Index(batch), Pos: at.Pos + uint64(batch*size)}
 	}
-	names, err := store.OS().List(dir + "/log")
+	names, err := logstore.OS().List(dir + "/log")
 	if err != nil {
 		b.Fatal(err)
 	}
@@ -293,7 +293,7 @@ func benchmarkRange(b *testing.B, batch int) {
 			b.Fatal(len(es), err)
 		}
 		start = time.Now()
-		h, err := store.OS().Open(dir + "/log/" + names[n%(len(names)-1)])
+		h, err := logstore.OS().Open(dir + "/log/" + names[n%(len(names)-1)])
 		if err != nil {
 			b.Fatal(err)
 		}

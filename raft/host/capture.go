@@ -36,12 +36,12 @@ func captureState(m machine.StateMachine, env Env, replaces bool) (c capture, er
 
 func newCapture(m machine.StateMachine, mayStream, mayView bool) capture {
 	if mayStream {
-		if write, release := machine.TakeStream(m); write != nil {
+		if write, release := TakeStream(m); write != nil {
 			return capture{write: write, held: &resource{free: release}}
 		}
 	}
 	if mayView {
-		if view, release := machine.TakeView(m); view != nil {
+		if view, release := TakeView(m); view != nil {
 			return capture{view: view, held: &resource{free: release}}
 		}
 	}

@@ -79,7 +79,7 @@ func (a *incomingSnapshot) try(m machine.StateMachine, env Env,
 // prepare reads a snapshot without a change to the machine. A machine that cannot do that restores
 // a copy of itself, and must read it again later.
 func prepare(m machine.StateMachine, from io.Reader) (*resource, error) {
-	switch restore, release, err := machine.PrepareRestore(m, from); {
+	switch restore, release, err := PrepareRestore(m, from); {
 	case err != nil:
 		return nil, err
 	case restore != nil:

@@ -79,11 +79,11 @@ type Result struct {
 }
 
 // The maximum sizes of keys and values in bytes, and the maximum number of client sessions. Beyond
-// MaxSessions, the least recently used sessions are evicted.
+// maxSessions, the least recently used sessions are evicted.
 const (
 	MaxKey      = 1 << 10
 	MaxValue    = 1 << 20
-	MaxSessions = 4096
+	maxSessions = 4096
 )
 
 var (

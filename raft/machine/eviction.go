@@ -49,7 +49,7 @@ func (e *eviction) clone() eviction {
 	return c
 }
 
-// LimitSessions lowers the maximum number of sessions from MaxSessions to n, so that a short
+// LimitSessions lowers the maximum number of sessions from maxSessions to n, so that a short
 // simulation exercises eviction. All servers of a cluster must use the same limit from their first
 // entry on.
 func (kv *KV) LimitSessions(n int) { kv.eviction.limit = max(n, 1) }

@@ -39,7 +39,7 @@ func NewKV() *KV {
 		expiries: newSummed(hashTTLs)}, local: newLocal()}
 }
 
-func newLocal() *local { return &local{eviction: eviction{limit: MaxSessions}} }
+func newLocal() *local { return &local{eviction: eviction{limit: maxSessions}} }
 
 // Name implements StateMachine.
 func (*KV) Name() string { return "kv" }

@@ -106,7 +106,7 @@ func TestOldSessionsAreForgotten(t *testing.T) {
 			Session: id(n), Seq: seq})
 	}
 	i := 0
-	for n := range MaxSessions {
+	for n := range maxSessions {
 		i++
 		put(i, n, 2)
 	}
@@ -114,19 +114,19 @@ func TestOldSessionsAreForgotten(t *testing.T) {
 	put(i, 0, 3) // the first one is used again, and thereby the last one
 	twin := kv.Clone()
 	i++
-	put(i, MaxSessions, 2)
-	if got, want := kv.sessions.len(), MaxSessions+1-MaxSessions/8; got != want {
+	put(i, maxSessions, 2)
+	if got, want := kv.sessions.len(), maxSessions+1-maxSessions/8; got != want {
 		t.Fatalf("%d sessions are kept, not %d", got, want)
 	}
-	for n, kept := range map[int]bool{0: true, 1: false, MaxSessions / 8: false,
-		MaxSessions/8 + 1: true, MaxSessions - 1: true, MaxSessions: true} {
+	for n, kept := range map[int]bool{0: true, 1: false, maxSessions / 8: false,
+		maxSessions/8 + 1: true, maxSessions - 1: true, maxSessions: true} {
 		session := id(n)
 		if _, has := kv.sessions.get(session[:]); has != kept {
 			t.Errorf("session %d is kept: %v, not %v", n, has, kept)
 		}
 	}
-	play(t, twin, raft.Index(i), Command{Op: OpPut, Key: "x", Value: fmt.Sprint(MaxSessions),
-		Session: id(MaxSessions), Seq: 2})
+	play(t, twin, raft.Index(i), Command{Op: OpPut, Key: "x", Value: fmt.Sprint(maxSessions),
+		Session: id(maxSessions), Seq: 2})
 	if string(twin.Snapshot()) != string(kv.Snapshot()) {
 		t.Error("a copy that took the same command is another")
 	}

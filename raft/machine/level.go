@@ -18,7 +18,7 @@ import "encoding/binary"
 
 // The feature levels of commands. All other commands have level 0.
 const (
-	LevelBatch  = 1 // OpCreate and OpBatch
+	levelBatch  = 1 // OpCreate and OpBatch
 	LevelExpiry = 3 // writes with a TTL or a Guard, renewals and expiries
 
 	MaxLevel = LevelExpiry // the highest level of any command
@@ -31,7 +31,7 @@ func LevelOf(command []byte) uint32 {
 	}
 	switch Op(command[0]) {
 	case OpCreate, OpBatch:
-		return LevelBatch
+		return levelBatch
 	case OpGuard, OpTTL, OpRenew, OpExpire:
 		return LevelExpiry
 	}

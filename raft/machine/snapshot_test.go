@@ -144,7 +144,7 @@ func TestNew(t *testing.T) {
 			t.Errorf("%s: %v, %v", name, m, err)
 		}
 	}
-	if _, err := New("bank"); !errors.Is(err, ErrUnknown) || !strings.Contains(err.Error(), `"bank"`) {
+	if _, err := New("bank"); !errors.Is(err, errUnknown) || !strings.Contains(err.Error(), `"bank"`) {
 		t.Errorf("a machine that nobody knows: %v", err)
 	}
 }

@@ -19,8 +19,8 @@ const (
 	noFixes  = "none"
 )
 
-// TypedAddress returns an address that names the fixes of a new run. It does not change a share link, or
-// an address that already names its fixes.
+// TypedAddress returns an address that names the fixes of a new run. It does not change a share
+// link, or an address that already names its fixes.
 func TypedAddress(address string) string { return withFixes(address, allFixes) }
 
 // StoredAddress is like TypedAddress for an address that was saved to repeat a run.

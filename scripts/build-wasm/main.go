@@ -52,7 +52,8 @@ var programs = [...]struct{ name, description string }{
 // totalParts is the number of parts of a build: the code editor, the programs, and the content.
 const totalParts = 1 + len(programs) + 1
 
-// announce prints which part of the build starts. server/internal/tools/web/pagebuild reads these lines.
+// announce prints which part of the build starts. server/internal/tools/web/pagebuild reads these
+// lines.
 func announce(part int, description string) {
 	fmt.Printf("  part %d of %d: %s\n", part, totalParts, description)
 }

@@ -8,13 +8,12 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
 // jsonTypes lists the types of the HTTP API's JSON requests and responses.
 var jsonTypes = map[string]any{
-	"status": wire.Metadata{}, "error": wire.ErrorBody{}, "written": server.Written{},
+	"status": wire.Metadata{}, "error": wire.ErrorBody{}, "written": wire.Written{},
 	"transfer": wire.TransferRequest{}, "change": wire.ChangeRequest{}, "accepted": wire.Accepted{},
 	"cut": wire.Cut{}, "page": wire.KeyPage{},
 	"batch": wire.KeyWrites{}, "ledger": wire.LedgerEntries{}, "watch": wire.WatchLine{},

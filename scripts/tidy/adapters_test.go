@@ -11,11 +11,11 @@ import (
 // library.
 func TestAdaptersAreSmall(t *testing.T) {
 	testenv.Slow(t)
-	ours := []string{"raft", "internal/text/wordlist", "internal/explain", "internal/text/verbatim",
-		"server/adapter", "server/wire", "server/internal/events/historyjson",
-		"server/internal/transport/wsconn", "server/internal/events/stream",
-		"internal/text/downcause", "internal/explain/eventicon"}
-	mustMatch(t, "server/adapter", "server/internal/node/historyfile")
+	ours := []string{"raft", "internal/text/wordlist", "internal/text/verbatim",
+		"internal/text/downcause", "internal/traces/world", "internal/traces/framing",
+		"internal/explain", "server/adapter", "server/wire", "server/internal/events/historyjson",
+		"server/internal/transport/wsconn", "server/internal/events/stream"}
+	mustMatch(t, "server/adapter")
 	for _, p := range list(t, platforms[0]) {
 		if p.name() != "server/adapter" {
 			continue
@@ -25,7 +25,6 @@ func TestAdaptersAreSmall(t *testing.T) {
 			first, _, _ := strings.Cut(dep, "/")
 			foreign := !own && strings.Contains(first, ".") && first != "golang.org"
 			if own && !inPackages(t, name, ours...) ||
-				own && name == "server/internal/node/historyfile" ||
 				foreign && !under(dep, "github.com/coder/websocket") {
 				t.Errorf("%s links %s, which its users do not need", p.name(), dep)
 			}

@@ -1,6 +1,6 @@
 package tidy
 
-// ARCHITECTURE.md is the source of the layers, so that the document and the tests cannot differ.
+// This file reads the section "Layers" of ARCHITECTURE.md.
 
 import (
 	"os"
@@ -12,7 +12,6 @@ import (
 var (
 	codeSpan      = regexp.MustCompile("`([^`]+)`")
 	exceptionLine = regexp.MustCompile("^- `([^`]+)` imports (.+), because .+")
-	alternatives  = regexp.MustCompile(`^(.*)\{(.*)\}(.*)$`)
 )
 
 // layersSection returns the text below the heading "Layers" in ARCHITECTURE.md.
@@ -30,27 +29,20 @@ func layersSection(t *testing.T) string {
 	return section
 }
 
-// quotedPaths returns the code spans of a Markdown text. It expands a/{b,c} to a/b and a/c.
+// quotedPaths returns the code spans of a Markdown text.
 func quotedPaths(text string) (paths []string) {
 	for _, span := range codeSpan.FindAllStringSubmatch(text, -1) {
-		parts := alternatives.FindStringSubmatch(span[1])
-		if parts == nil {
-			paths = append(paths, span[1])
-			continue
-		}
-		for name := range strings.SplitSeq(parts[2], ",") {
-			paths = append(paths, parts[1]+name+parts[3])
-		}
+		paths = append(paths, span[1])
 	}
 	return paths
 }
 
-// edge is an import between two of our Go packages, or between two JavaScript modules.
+// edge is an import between two JavaScript modules.
 type edge struct{ from, to string }
 
 // checkUpward fails unless the imports from higher layers are exactly the exceptions that
-// ARCHITECTURE.md lists for the selected importers. The values of upward name the two layers.
-func checkUpward(t *testing.T, upward map[edge]string, selected func(from string) bool) {
+// ARCHITECTURE.md lists. The values of upward name the two layers.
+func checkUpward(t *testing.T, upward map[edge]string) {
 	t.Helper()
 	allowed := map[edge]bool{}
 	for line := range strings.Lines(layersSection(t)) {
@@ -58,7 +50,7 @@ func checkUpward(t *testing.T, upward map[edge]string, selected func(from string
 		if m == nil && strings.HasPrefix(line, "- ") {
 			t.Errorf("ARCHITECTURE.md: want \"- `a` imports `b`, because ...\", got %q", line)
 		}
-		if m == nil || !selected(m[1]) {
+		if m == nil {
 			continue
 		}
 		for _, to := range quotedPaths(m[2]) {

@@ -7,11 +7,11 @@ import (
 )
 
 // explainOrder lists the packages that explain a moment. None may depend on a later one.
-var explainOrder = []string{"internal/explain/condition", "internal/explain/observation",
-	"internal/explain/facts",
+var explainOrder = []string{"internal/explain/eventicon", "internal/explain/labels",
+	"internal/explain/condition", "internal/explain/observation", "internal/explain/facts",
 	"internal/explain/receipts", "internal/explain/assessment", "internal/explain/status",
-	"internal/explain/ruleoff", "internal/explain/latencytext", "internal/traces/world",
-	"internal/explain/history", "internal/explain/sequence", "internal/explain/mermaid"}
+	"internal/explain/eventtext", "internal/explain/history", "internal/explain/sequence",
+	"internal/explain/mermaid"}
 
 func TestExplanationsAreDerivedInOrder(t *testing.T) {
 	mustMatch(t, explainOrder...)

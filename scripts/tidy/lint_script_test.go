@@ -19,13 +19,16 @@ printf '%s' "$OUTPUT"
 exit "$STATUS"
 `
 
-// lintedCheckout has the files that lint.sh needs. Its git reports the files named new as added.
+// lintedCheckout has the files that lint.sh needs. The files named old are exempt.
 var lintedCheckout = map[string]string{
-	"go.mod":                 "module sample\n",
-	"a/new.go":               "package a\n",
-	"b/new.go":               "//go:build js\n\npackage b\n",
-	"static/new.js":          "",
-	"scripts/lint/ruff.toml": "",
+	"go.mod":                  "module sample\n",
+	"a/new.go":                "package a\n",
+	"b/new.go":                "//go:build js\n\npackage b\n",
+	"static/new.js":           "",
+	"scripts/lint/ruff.toml":  "",
+	"scripts/lint/exempt.txt": "a/old.go\nstatic/old.js\n",
+	"a/old.go":                "package a\n",
+	"static/old.js":           "",
 
 	"internal/lab/runner/new.mjs":                   "",
 	"internal/lab/jsraft/prelude.go":                "",
@@ -33,8 +36,8 @@ var lintedCheckout = map[string]string{
 
 	"bin/tools/bin/git": `#!/bin/sh
 case "$*" in
-*--others*.go) printf 'a/new.go\nb/new.go\n' ;;
-*--others*static*) echo static/new.js ;;
+*--others*.go) printf 'a/new.go\na/old.go\nb/new.go\n' ;;
+*--others*static*) printf 'static/new.js\nstatic/old.js\n' ;;
 *--others*runner*) echo internal/lab/runner/new.mjs ;;
 esac
 `,
@@ -106,6 +109,19 @@ func TestLintFailsOnNewFindingsAndOnCrashes(t *testing.T) {
 			!test.passes && !strings.Contains(string(out), strings.TrimSpace(test.output)) {
 			t.Errorf("%+v: the linter ran: %v; the script returned %v\n%s", test, notRun == nil,
 				err, out)
+		}
+	}
+}
+
+// A file that has moved would otherwise be linted, and a new file at its old path would not be.
+func TestEveryExemptFileExists(t *testing.T) {
+	list, err := os.ReadFile("../lint/exempt.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for name := range strings.FieldsSeq(string(list)) {
+		if _, err := os.Stat("../../" + name); err != nil {
+			t.Errorf("change or remove the line in scripts/lint/exempt.txt: %v", err)
 		}
 	}
 }

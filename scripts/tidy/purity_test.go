@@ -13,17 +13,21 @@ import (
 	"testing"
 )
 
-// pure is all of the standard library that code under raft/ may use. It has no clock, goroutine,
+// pure is all of the standard library that deterministic code may use. It has no clock, goroutine,
 // randomness, disk or network. Unlike a deny list, it stays correct when Go gains a package.
 var pure = []string{"bufio", "bytes", "cmp", "container/heap", "embed", "encoding", "errors",
 	"fmt", "hash/crc32", "hash/crc64", "hash/fnv", "io", "iter", "maps", "math/bits", "slices",
 	"sort", "strconv", "strings", "unicode"}
 
-// TestPurity checks the imports of raft/, of internal/explain, and of our packages that they link.
+// deterministic are the folders whose results depend on their arguments alone.
+var deterministic = []string{"raft", "internal/traces", "internal/explain", "internal/runs",
+	"internal/text/textfile"}
+
+// TestPurity checks the imports of the deterministic folders, and of our packages that they link.
 func TestPurity(t *testing.T) {
 	mustBePure := map[string]bool{}
 	for _, p := range list(t, platforms[0]) {
-		if inPackages(t, p.name(), "raft", "internal/explain") {
+		if inPackages(t, p.name(), deterministic...) {
 			mustBePure[p.ImportPath] = true
 			for _, dep := range p.Deps {
 				mustBePure[dep] = true
@@ -46,18 +50,19 @@ func TestPurity(t *testing.T) {
 				continue
 			}
 			if !strings.HasPrefix(imp, module) && !under(imp, pure...) {
-				t.Errorf("%s may not import %s: raft/, internal/explain and the packages that they "+
-					"link use no clock, goroutine, randomness, disk or network", p.name(), imp)
+				t.Errorf("%s may not import %s: %s and the packages that they link use no clock, "+
+					"goroutine, randomness, disk or network", p.name(), imp,
+					strings.Join(deterministic, ", "))
 			}
 		}
 	}
 }
 
-// TestDeterminism holds what a run's being a function of its seed rests on: under raft/ nobody
+// TestDeterminism holds what a run's being a function of its seed rests on: in those folders nobody
 // ranges over a map, uses a floating-point number, or changes a package variable.
 func TestDeterminism(t *testing.T) {
 	l := newLoader(t, func(p pkg) bool {
-		return inPackages(t, p.name(), "raft", "internal/explain") &&
+		return inPackages(t, p.name(), deterministic...) &&
 			!inPackages(t, p.name(), "internal/traces/linear")
 	})
 	for _, p := range l.packages {

@@ -63,7 +63,7 @@ var recipes = []recipe{
 		usedTwice(commandLine, "add it to a command group in server/cmd/raftarium/main.go"),
 	}},
 
-	{"the product", "server/internal/foreign/*/*.go",
+	{"the product", "server/internal/tools/attach/*/*.go",
 		`(?m)^package (\w+)$(?:\n(?:[^p\n].*)?)*?\nfunc Recognise\(`, []step{
 			{files: "server/internal/tools/attach/*.go", within: []string{"recognise"}, want: `NAME\.Recognise\(`,
 				do: "add it to recognise in server/internal/tools/attach/product.go"},

@@ -110,5 +110,5 @@ func TestJavaScriptImportsFollowTheLayers(t *testing.T) {
 			}
 		}
 	}
-	checkUpward(t, upward, func(from string) bool { return strings.HasSuffix(from, ".js") })
+	checkUpward(t, upward)
 }

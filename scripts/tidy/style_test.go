@@ -73,7 +73,8 @@ func (c *checker) file(path string, fresh bool) bool {
 		c.decl(d, code)
 	}
 	if !inPackages(c.t, c.name, "server", "store", "wasm", "scripts", "viz/cmd/viz",
-		"internal/system/chanlock", "internal/system/childproc", "internal/logstore/logwatch", "server/example", "internal/lab/runner", "internal/testenv/memnet") {
+		"internal/system/chanlock", "internal/system/childproc", "internal/system/timeutil",
+		"internal/logstore", "internal/lab/runner", "internal/testenv/memnet", "internal/testenv/crashfs") {
 		ast.Inspect(f, c.noConcurrency)
 	}
 	return f.Doc != nil

@@ -11,6 +11,9 @@ import (
 
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
+	merging "github.com/raftarium/raftarium/server/internal/hub"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Mount makes s serve the events of its whole cluster at /v1/watch, which 'raftarium attach',
@@ -26,7 +29,7 @@ type mounted struct {
 	cfg    server.Config
 	server *server.Server
 	mu     sync.Mutex
-	hub    *Hub
+	hub    *merging.Hub
 	over   bool
 
 	group  string     // empty for the first group
@@ -59,7 +62,7 @@ func (w *mounted) groups() (names []string) {
 // machine returns the state machine of the group.
 func (w *mounted) machine() string {
 	for _, g := range w.server.Groups() {
-		if g.Name == cmp.Or(w.group, server.FirstGroup) {
+		if g.Name == cmp.Or(w.group, wire.FirstGroup) {
 			return g.Machine
 		}
 	}
@@ -84,13 +87,13 @@ func (w *mounted) ServeHTTP(rw http.ResponseWriter, r *http.Request) {
 }
 
 // open returns the hub, and starts it if necessary. It returns nil during shutdown.
-func (w *mounted) open() *Hub {
+func (w *mounted) open() *merging.Hub {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.over || w.hub != nil {
 		return w.hub
 	}
-	w.hub = New(Config{Cluster: server.ClusterOf(w.cfg.Cluster, w.group),
+	w.hub = merging.New(merging.Config{Cluster: catalog.ID(w.cfg.Cluster, w.group),
 		Group: w.group, Groups: w.groups, Members: w.members(), Secrets: w.server.Secrets,
 		TLS: w.server.TLS(), Dial: w.server.Dial,
 		Store: w.cfg.Store, Machine: w.machine(), Title: "seen from " + w.cfg.ID.String(),
@@ -118,7 +121,7 @@ func (w *mounted) members() (ms []trace.Member) {
 const followTime = 500 * time.Millisecond
 
 // follow adds new members to the hub until done is closed.
-func (w *mounted) follow(h *Hub, done <-chan struct{}) {
+func (w *mounted) follow(h *merging.Hub, done <-chan struct{}) {
 	t := time.NewTicker(followTime)
 	defer t.Stop()
 	for first := true; ; first = false {
@@ -138,7 +141,7 @@ func (w *mounted) follow(h *Hub, done <-chan struct{}) {
 
 // reportProcess sends viewers a member's address if it has changed. It includes the process ID only
 // for the local server, because the other IDs are not known here.
-func (w *mounted) reportProcess(h *Hub, m trace.Member) {
+func (w *mounted) reportProcess(h *merging.Hub, m trace.Member) {
 	facts := []trace.Fact{{Name: "Address", Value: m.Address}}
 	if m.ID == w.cfg.ID {
 		facts = append(facts, trace.Fact{Name: "Process", Value: strconv.Itoa(os.Getpid())})
@@ -164,7 +167,7 @@ func (w *mounted) ServerStopping() {
 }
 
 // mayWatch returns the reason why viewers cannot send commands.
-func mayWatch(Visitor) string {
+func mayWatch(merging.Visitor) string {
 	return "a page that is connected directly to a server can only watch; to act on the cluster, " +
 		"run 'raftarium attach' with --allow-control"
 }

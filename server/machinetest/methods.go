@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
@@ -132,12 +133,12 @@ func (p *replica) beginSnapshot() (finish func()) {
 	streams := implements[machine.Streamer](p) || implements[machine.ReleasingStreamer](p)
 	if streams && (!views || p.run.rand.IntN(2) == 0) {
 		method = "Stream"
-		p.call(method, func() { write, release = machine.TakeStream(p.machine) })
+		p.call(method, func() { write, release = host.TakeStream(p.machine) })
 	} else if views {
 		method = "View"
 		p.call(method, func() {
 			var view func() []byte
-			view, release = machine.TakeView(p.machine)
+			view, release = host.TakeView(p.machine)
 			if view != nil {
 				write = func(to io.Writer) error { _, err := to.Write(view()); return err }
 			}
@@ -175,7 +176,7 @@ func checkPrepare(p *replica, to raft.Index) {
 	var finish, release func()
 	var err error
 	p.note("prepared the snapshot of entry %d after entry %d", to, p.index)
-	p.call("Prepare", func() { finish, release, err = machine.PrepareRestore(p.machine, from) })
+	p.call("Prepare", func() { finish, release, err = host.PrepareRestore(p.machine, from) })
 	if err != nil {
 		p.fail(problem{"Prepare rejected a valid snapshot: " + err.Error(), hintShortReads}, "")
 	} else if finish == nil && len(from.rest) < len(data) {

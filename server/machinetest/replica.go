@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/positions"
 )
@@ -170,7 +171,7 @@ func (p *replica) loaderFor(choice int) (method string, load func(data []byte) e
 	}
 	if p.prepares() && choice == 1 {
 		return "Prepare", func(data []byte) error {
-			finish, release, err := machine.PrepareRestore(p.machine, &shortReader{data})
+			finish, release, err := host.PrepareRestore(p.machine, &shortReader{data})
 			if release != nil {
 				defer release()
 			}

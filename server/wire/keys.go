@@ -81,3 +81,11 @@ type LedgerEntry struct {
 type LedgerEntries struct {
 	Entries []LedgerEntry `json:"entries"`
 }
+
+// Written is the JSON response to a successful write.
+type Written struct {
+	Index raft.Index `json:"index"`
+	Term  raft.Term  `json:"term"`
+	// Pos is the byte offset of the data in the ledger. It is set only for appends.
+	Pos *uint64 `json:"pos,omitempty,string"`
+}

@@ -5,8 +5,8 @@ const TIMEOUT_SECONDS = 4;
 
 /**
  * withHeartbeats adds query parameters that ask the server for an empty text frame every second,
- * and for event history and metrics (server/hub/aside.go). They also decline old log entries in
- * periodic key frames (server/hub/entries.go).
+ * and for event history and metrics (server/internal/hub/aside.go). They also decline old log entries in
+ * periodic key frames (server/internal/hub/entries.go).
  * @param {URL} url the websocket URL, which is modified
  */
 export function withHeartbeats(url) {

@@ -3,5 +3,5 @@
 // has seen every event, and what the viewer has chosen.
 //
 // Claims about the cluster are statements of package status, and sentences about events come from
-// package world. Both are tested in Go; the page only places them.
+// package eventtext. Both are tested in Go; the page only places them.
 package panel

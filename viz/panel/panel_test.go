@@ -206,7 +206,7 @@ func TestPartitionView(t *testing.T) {
 	var v View
 	Build(&v, in)
 	for i := range v.Events.Rows {
-		v.Events.Rows[i].Text = "..." // package world's affair
+		v.Events.Rows[i].Text = "..." // package eventtext's affair
 	}
 	golden(t, "partition.txt", lines(t, string(v.Append(nil))))
 }

@@ -80,7 +80,8 @@ func (h *hunt) came(ev *trace.Event, was, now *seen) (set came) {
 	}
 	fault := was.up && !now.up
 	if u.Node == 0 {
-		fault = sign == eventicon.Cut || sign == eventicon.Kill || ev.Body.Kind() == trace.KindPaused
+		fault = sign == eventicon.Cut || sign == eventicon.Kill ||
+			ev.Body.Kind() == trace.KindPaused
 	}
 	if fault && !(u.Back && ev.At == h.from) {
 		set |= cameFault

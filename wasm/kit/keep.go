@@ -17,10 +17,10 @@ type disks struct{ files js.Value }
 
 var _ saveddisks.Files = disks{}
 
-// Read implements kept.Files.
+// Read implements saveddisks.Files.
 func (d disks) Read(file int) []byte { return worker.Bytes(d.files.Call("read", file)) }
 
-// Write implements kept.Files.
+// Write implements saveddisks.Files.
 func (d disks) Write(file, at int, b []byte) error {
 	out := js.Global().Get("Uint8Array").New(len(b))
 	js.CopyBytesToJS(out, b)
@@ -30,7 +30,7 @@ func (d disks) Write(file, at int, b []byte) error {
 	return nil
 }
 
-// Empty implements kept.Files.
+// Empty implements saveddisks.Files.
 func (d disks) Empty(file int) { d.files.Call("empty", file) }
 
 // keep opens a run whose disks the browser keeps.

@@ -24,7 +24,7 @@ type run struct {
 }
 
 // runs holds the runs that the page has been offered. Only one of them is open at a time, because
-// a wire.Session closes its sources when the stage connects again.
+// a framing.Session closes its sources when the stage connects again.
 type runs struct {
 	recent   []run // oldest first
 	staged   run

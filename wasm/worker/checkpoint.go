@@ -40,7 +40,8 @@ func (w *Worker) track(open func(string) (trace.Source, error)) func(string) (tr
 	}
 }
 
-// Unwrap returns the wrapped simulation, so that wire.Session can detect its optional interfaces.
+// Unwrap returns the wrapped simulation, so that framing.Session can detect its optional
+// interfaces.
 func (t tracked) Unwrap() trace.Source { return t.simulation }
 
 // Do implements trace.Source.

@@ -9,10 +9,11 @@ import (
 	"github.com/raftarium/raftarium/internal/traces/livelinear"
 )
 
-var verdicts = [...]string{livelinear.Holds: "holds", livelinear.Broken: "broken", livelinear.Open: "open"}
+var verdicts = [...]string{livelinear.Holds: "holds", livelinear.Broken: "broken",
+	livelinear.Open: "open"}
 
-// judge takes what clients were told since the last time (told.Batch) and tells the page what that
-// comes to. Any program does it, so that the page has one for it already.
+// judge takes what clients were told since the last time (livelinear.Batch) and tells the page what
+// that comes to. Any program does it, so that the page has one for it already.
 func (w *Worker) judge(batch js.Value) {
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false) // this program may also write recordings and exports

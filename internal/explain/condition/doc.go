@@ -23,6 +23,6 @@
 //
 // For etcd, detect the condition in server/internal/tools/attach/etcd/inference, and list it in
 // docs/etcd.md. In kinds.go, set the kind's Inferred wording where the usual wording would not be
-// true. Instead of step 4, record an incident, as server/internal/tools/attach/testdata/incidents/README.md
-// describes.
+// true. Instead of step 4, record an incident, as
+// server/internal/tools/attach/testdata/incidents/README.md describes.
 package condition

@@ -33,5 +33,5 @@ const (
 	Late      = "late" // for example, a slow disk, a slow link or a lagging follower
 	Down      = "down" // for example, a leader loses its quorum or a disk is full
 	Violation = "violation"
-	Hand      = "hand" // the visitor has changed a setting, or has dropped, copied or delayed a message
+	Hand      = "hand" // the visitor changes a setting, or what happens to a message
 )

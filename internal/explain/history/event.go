@@ -18,7 +18,7 @@ type Event struct {
 	At      raft.Time   `json:"at"`             // microseconds since 1970
 	Node    raft.NodeID `json:"node,omitempty"` // the server concerned; 0 for none or several
 	Icon    string      `json:"icon"`           // from eventtext.Icon
-	Text    string      `json:"text"`           // from world.Sentence
+	Text    string      `json:"text"`           // from eventtext.Sentence
 	Section string      `json:"section,omitempty"`
 	Term    raft.Term   `json:"term,omitempty"`
 	// Times counts the occurrences of a repeated event, and is 0 if it occurred once. Last and

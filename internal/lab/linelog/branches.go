@@ -45,7 +45,7 @@ type branch struct {
 
 var _ trace.Forker = (*branch)(nil)
 
-// Unwrap lets a wire.Session find the source's other interfaces.
+// Unwrap lets a framing.Session find the source's other interfaces.
 func (b *branch) Unwrap() trace.Source { return b.Source }
 
 // Fork implements trace.Forker.

@@ -23,8 +23,9 @@
 //	see NAME           after a fact: the answer whose run shows the mechanism
 //
 // The lines question, answer, source and related are required. A lesson's name is that of
-// its file in internal/runs/scenario/library, an exhibit's is in internal/runs/museum/exhibits or raft/mutant, and
-// STEP is the ID of a step in internal/learn/course/chapters. Only one answer may explain a kind.
+// its file in internal/runs/scenario/library, an exhibit's is in internal/runs/museum/exhibits or
+// raft/mutant, and STEP is the ID of a step in internal/learn/course/chapters. Only one answer may
+// explain a kind.
 //
 // # Its run
 //

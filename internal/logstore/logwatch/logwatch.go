@@ -5,7 +5,7 @@
 // data is lost when the process exits. The only sign is that the file's link count is 0.
 //
 // Each store.File owns a Watch, and notifies it of its segments. The Watch is inactive until a
-// server calls Start, so a store that a program has opened itself is not affected.
+// server calls File.WatchDeletion, so a store that a program has opened itself is not affected.
 //
 // A deletion is detected if the link count of the segment that is being written was above 0 when it
 // was opened, and is now 0. A file system can hide a deletion, as NFS does by renaming open files.
@@ -46,6 +46,9 @@ type statFile interface {
 	io.ReaderAt
 	Stat() (fs.FileInfo, error)
 }
+
+// Activate starts to watch.
+func (w *Watch) Activate() { w.active.Store(true) }
 
 // SetTail records that the store now writes to a segment that it has just opened. The store must
 // call it before it removes the previous segment.

@@ -1,6 +1,6 @@
-// Package etcdengine makes the core of go.etcd.io/raft v3.6.0 an engine of package raft/host, and compares
-// it with Raftarium's. It is a module of its own, so that the server does not depend on another
-// engine. The WebAssembly program that runs it in the page is wasm/etcd.
+// Package etcdengine makes the core of go.etcd.io/raft v3.6.0 an engine of package raft/host, and
+// compares it with Raftarium's. It is a module of its own, so that the server does not depend on
+// another engine. The WebAssembly program that runs it in the page is wasm/etcd.
 //
 // # Speed
 //
@@ -16,8 +16,8 @@
 // # etcd's core in the simulator
 //
 // New makes raft.RawNode a core of package raft/host, so package raft/sim runs clusters of it, and
-// copies them to go back in a run. Package raft/check judges them, and package internal/traces/livelinear what
-// their clients were told.
+// copies them to go back in a run. Package raft/check judges them, and package
+// internal/traces/livelinear what their clients were told.
 //
 // The swarm lets them live through accidents of machines, links, clocks and full disks. Hosts that
 // break in turn what etcd relies on show that the checks can fail.

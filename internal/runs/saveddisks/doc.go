@@ -1,6 +1,6 @@
-// Package saveddisks saves the disks of a simulated cluster while it runs, so that a later run can start
-// with them, as servers do after a power cut. The simulated disks decide when a write is durable in
-// virtual time; what they hold then is saved before anybody sees the events of it.
+// Package saveddisks saves the disks of a simulated cluster while it runs, so that a later run can
+// start with them, as servers do after a power cut. The simulated disks decide when a write is
+// durable in virtual time; what they hold then is saved before anybody sees the events of it.
 //
 // All disks of a cluster stand in one file, as changes in their order: wherever it ends, that is
 // what the disks held at one moment. A record is its length and the CRC-32C of its body, 4 bytes

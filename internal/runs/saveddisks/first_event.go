@@ -19,8 +19,8 @@ const (
 	entryOverhead = 16
 )
 
-// FirstEvent returns a key frame with entries, which must be sorted newest first. A key frame is not
-// part of the run, so it does not change the run's hash.
+// FirstEvent returns a key frame with entries, which must be sorted newest first. A key frame is
+// not part of the run, so it does not change the run's hash.
 func FirstEvent(entries []raft.Entry) trace.Event {
 	return trace.Event{ID: trace.EventID{Node: trace.FirstHub, Boot: 1, N: 1},
 		Body: trace.KeyFrame{State: &trace.State{}, Bodies: entries}}

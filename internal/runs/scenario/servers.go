@@ -133,7 +133,7 @@ func readVote(l *line, _ *Scenario) (predicate, error) {
 	return p, err
 }
 
-// readLog parses a log in the notation of world.LogText.
+// readLog parses a log in the notation of eventtext.LogText.
 func readLog(l *line, _ *Scenario) (predicate, error) {
 	var words []string
 	for len(l.words) > 0 && l.peek() != "on" {

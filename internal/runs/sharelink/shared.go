@@ -1,6 +1,6 @@
-// Package sharelink parses the share links that the web page creates, and returns the simulation run
-// that a link refers to. It tolerates the changes that chat programs, email clients and documents
-// make to links.
+// Package sharelink parses the share links that the web page creates, and returns the simulation
+// run that a link refers to. It tolerates the changes that chat programs, email clients and
+// documents make to links.
 package sharelink
 
 import (

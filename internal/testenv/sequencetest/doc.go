@@ -15,5 +15,6 @@
 // A text with a number, a server's name, a role or an outcome fails the check unless a truths file
 // lists its wording. Add new wordings there, with values that come from the event.
 //
-// server/internal/tools/supervisor runs the checks on live servers, and internal/runs/etcdengine on etcd's core.
+// server/internal/tools/supervisor runs the checks on live servers, and internal/runs/etcdengine on
+// etcd's core.
 package sequencetest

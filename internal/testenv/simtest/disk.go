@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/rng"
@@ -139,7 +140,7 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 	case trace.DamageTail:
 		d.flip(lastBatch(d.fs))
 	case trace.DamageLog:
-		d.flip(store.Item{})
+		d.flip(logstore.Item{})
 	case trace.DamageEmpty:
 		d.fs = crashfs.New(d.rand.Uint64())
 	case trace.DamageCopy:
@@ -171,8 +172,8 @@ func (d *disk) Open(now raft.Time, damage trace.Damage) (raft.Image, error) {
 func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 	who := store.Identity{Cluster: [16]byte{1}, Node: id, Data: [16]byte{2, byte(id)}}
 	now := func() time.Time { return time.Unix(int64(at/raft.Second), 0) }
-	f, err := store.OpenFileWith(dataDir, who, d.fs,
-		store.FileOptions{SegmentSize: 4000, Ahead: 700, Now: now})
+	f, err := logstore.OpenFileWith(dataDir, who, d.fs,
+		logstore.FileOptions{SegmentSize: 4000, Ahead: 700, Now: now})
 	if err != nil {
 		return im, err
 	}
@@ -212,13 +213,13 @@ func (d *disk) open(id raft.NodeID, at raft.Time) (im raft.Image, err error) {
 }
 
 // flip permanently flips a random bit in the given batch, or anywhere in the log if batch is zero.
-func (d *disk) flip(batch store.Item) {
+func (d *disk) flip(batch logstore.Item) {
 	if d.flipped {
 		return // the start after the last flip was interrupted, so that flip is still on the disk
 	}
 	if batch.Size == 0 {
 		// Unreadable parts of the log are skipped.
-		_ = store.Walk(dataDir, d.fs, func(it *store.Item) error {
+		_ = logstore.Walk(dataDir, d.fs, func(it *logstore.Item) error {
 			if it.Size > 0 && (batch.Size == 0 || d.rand.Below(3) == 0) {
 				batch = *it
 			}
@@ -233,15 +234,15 @@ func (d *disk) flip(batch store.Item) {
 }
 
 // lastBatch returns the file, offset and size of the last complete batch in the log.
-func lastBatch(fs *crashfs.FS) (last store.Item) {
+func lastBatch(fs *crashfs.FS) (last logstore.Item) {
 	from := int64(0)
 	// Unreadable parts of the log are skipped.
-	_ = store.Walk(dataDir, fs, func(it *store.Item) error {
+	_ = logstore.Walk(dataDir, fs, func(it *logstore.Item) error {
 		switch it.What {
 		case "segment":
 			from = 192
 		case "end":
-			last = store.Item{File: it.File, Offset: from, Size: it.Offset + it.Size - from}
+			last = logstore.Item{File: it.File, Offset: from, Size: it.Offset + it.Size - from}
 			from = it.Offset + it.Size
 		}
 		return nil

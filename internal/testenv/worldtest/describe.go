@@ -139,7 +139,8 @@ func lastText(b *trace.Bodies, n *trace.NodeState) string {
 
 func describeFlight(s *trace.State, f *trace.Flight) string {
 	m := &f.Message
-	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term, eventtext.MessageText(m))
+	text := fmt.Sprintf("message %v > %v  term %d  %s", m.From, m.To, m.Term,
+		eventtext.MessageText(m))
 	if f.Copy > 0 {
 		text += fmt.Sprintf("  copy %d", f.Copy)
 	}

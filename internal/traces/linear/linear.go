@@ -1,6 +1,6 @@
 // Package linear checks a finished run for linearizability: whether each request can have happened
 // at one moment between its call and its return. It uses only what clients saw, key by key, and the
-// number of operations is bounded. The search is porcupine's. Package told answers the same
+// number of operations is bounded. The search is porcupine's. Package livelinear answers the same
 // question while a run goes on.
 package linear
 
@@ -50,7 +50,10 @@ const patience = 20_000_000_000
 // Judge judges operations, key by key. With anything, keys may have had any value before.
 func Judge(ops []livelinear.Operation, anything bool) Result {
 	keyed := slices.Clone(ops)
-	slices.SortStableFunc(keyed, func(a, b livelinear.Operation) int { return cmp.Compare(a.Key, b.Key) })
+	slices.SortStableFunc(keyed, func(a, b livelinear.Operation) int {
+		return cmp.Compare(a.Key,
+			b.Key)
+	})
 	undecided := Result{Operations: len(ops)}
 	for len(keyed) > 0 {
 		k := 0

@@ -1,7 +1,7 @@
-// Package livelinear checks linearizability while a run goes on: whether the requests have an order in
-// which each happens at one moment between its call and its return, and which explains all answers.
-// It uses only what clients saw, key by key, and continues from its last result. Package linear
-// answers the same question after a run, by another search; tests compare the two.
+// Package livelinear checks linearizability while a run goes on: whether the requests have an order
+// in which each happens at one moment between its call and its return, and which explains all
+// answers. It uses only what clients saw, key by key, and continues from its last result. Package
+// linear answers the same question after a run, by another search; tests compare the two.
 //
 // Porcupine, the usual Go library for this, needs the complete history.
 // 'raftarium check --linear' uses it.

@@ -58,7 +58,7 @@ func (n Names) Find(name string) raft.NodeID {
 }
 
 // quoteIntroductions are the phrases after which the text of an event quotes the program up to its
-// end: a printed line (package world), and the message of a panic (raft.Broken).
+// end: a printed line (package eventtext), and the message of a panic (raft.Broken).
 var quoteIntroductions = [...]string{"prints: ", " is broken: "}
 
 // Relabel replaces the default names in a text. It does not change what the user wrote: printed

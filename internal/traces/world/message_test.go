@@ -1,4 +1,4 @@
-package eventtext_test
+package world_test
 
 import (
 	"fmt"

@@ -25,20 +25,20 @@ var (
 	// notQuick matches the packages that 'make quick' also leaves out, because their tests build
 	// programs or run clusters in real time.
 	notQuick = regexp.MustCompile(
-		`/(scripts/(build-wasm|docs)|server(/cmd/raftarium|/supervisor)?)$`)
+		`/(scripts/(build-wasm|docs)|server(/cmd/raftarium|/internal/tools/supervisor)?)$`)
 	// uncacheable matches the packages that 'make quick' always runs. Their tests read the checkout
 	// through other programs, such as 'go list' and Node.js, which Go's test cache cannot see.
 	uncacheable = regexp.MustCompile(`/raftarium/(scripts/tidy|static)$`)
 	// concurrent matches the packages that the race detector runs, except for those that notRaced
-	// matches. server/wire and internal/testenv/simtest start no goroutines. The lab's tests compile
-	// WebAssembly, which takes ten times as long under the race detector.
-	concurrent = regexp.MustCompile(
-		`/raftarium/(server|store|internal/system/childproc|scripts/soak)(/|$)`)
-	notRaced = regexp.MustCompile(`/(wire|simtest)$|/server/internal/lab(/|$)`)
+	// matches. server/wire starts no goroutines. The lab's tests compile WebAssembly, which takes
+	// ten times as long under the race detector.
+	concurrent = regexp.MustCompile(`/raftarium/(server|store|scripts/soak|internal/(logstore|` +
+		`system/(childproc|hints|timeutil)|testenv/crashfs))(/|$)`)
+	notRaced = regexp.MustCompile(`/wire$|/server/internal/tools/lab(/|$)`)
 	// sequential matches the packages of the suite "race" that run without the race detector,
 	// because neither they nor their tests share data between goroutines.
-	sequential = regexp.MustCompile(`/server/internal/(opsearch|events/timeseries|` +
-		`node/(cutlease|founders|groupsync|positions|ttl))$`)
+	sequential = regexp.MustCompile(`/server/internal/(testenv/opsearch|hub/timeseries|` +
+		`protocol/ttl|node/(cutlease|founders|groupsync|positions))$`)
 	// racedLater matches the concurrent packages that only the suite "race-rest" runs under the
 	// race detector.
 	racedLater = regexp.MustCompile(`/server/(adapter/(etcd|hashicorp)raft|example(/\w+)?)$|` +
@@ -46,7 +46,7 @@ var (
 	// slowest matches the packages whose tests take longest. They start first, so that the other
 	// processors are not idle at the end.
 	slowest = regexp.MustCompile(
-		`/(store|server|server/cmd/raftarium|lab/session|lab/levels|scripts/docs)$`)
+		`/(logstore|server|server/cmd/raftarium|lab/session|lab/levels|scripts/docs)$`)
 )
 
 // buildProgram has the arguments of the go command that builds bin/raftarium.

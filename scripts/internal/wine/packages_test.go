@@ -25,10 +25,10 @@ func init() { deleteatFallback = true }
 func TestThePackagesWithCodeForWindowsPassTheirTests(t *testing.T) {
 	p := newPrefix(t)
 	for pkg, tests := range map[string]string{
-		"internal/system/inuse":          ".",
-		"internal/text/humanize":  ".",
+		"internal/system/inuse":       ".",
+		"internal/text/humanize":      ".",
 		"server/internal/cli/console": ".",
-		"store":                   "^TestFile$|VirusScanner",
+		"internal/logstore":           "^TestFile$|VirusScanner",
 	} {
 		t.Run(pkg, func(t *testing.T) {
 			p.write(t, "fallback.go", fmt.Sprintf(removalFallback, path.Base(pkg)))

@@ -13,6 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
@@ -42,10 +43,10 @@ func (o *attachOptions) command() *cobra.Command {
 		Annotations: map[string]string{"--ca": "--tls-ca", "--ca-file": "--tls-ca",
 			"--cert-file": "--tls-cert", "--key-file": "--tls-key"},
 		Short: "Show a running Raftarium, etcd, Consul, Nomad, Vault or rqlite cluster",
-		Long: paragraphs("Show a running cluster in the web UI. For Raftarium, pass the --config "+
-			"file that 'raftarium init' has written for clients, or the host:port of any server "+
-			"with the --token-file and TLS flags of the client commands. The web UI is visible "+
-			"only on this machine. A program that embeds the server must call hub.Mount.",
+		Long: console.Paragraphs("Show a running cluster in the web UI. For Raftarium, pass the "+
+			"--config file that 'raftarium init' has written for clients, or the host:port of any "+
+			"server with the --token-file and TLS flags of the client commands. The web UI is "+
+			"visible only on this machine. A program that embeds the server must call hub.Mount.",
 			"If the command uses a token, a password or a client certificate, or if others may "+
 				"reach its port, the URL that it prints contains a random key. The cluster is "+
 				"then shown only to those who have that key.",
@@ -147,7 +148,7 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 	f.StringToStringVar(&o.Members, "member", nil, "URL of a member, if it differs from the "+
 		"advertised one, as `name=URL`")
 	f.Lookup("member").DefValue = "" // hide the default "[]" in the help
-	tlsFlags(cmd, new(tlsconfig.Files),
+	cmdflag.TLS(cmd, new(tlsconfig.Files),
 		"client certificate `file`, if the servers require one",
 		"CA certificate `file` for verifying the servers")
 	f.String("tls-server-name", "", "`name` to expect in the servers' certificates, if it "+
@@ -156,8 +157,8 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 	f.StringVar(&o.PasswordFile, "password-file", "", "`file` with the password")
 	f.BoolVar(&o.Config.AllowAdmin, "allow-admin", false, "allow the web UI at the first "+
 		"printed URL to change etcd's leader and members")
-	allowFlags(cmd, &o.access.AllowHosts, &o.access.AllowOrigins)
-	logFlag(cmd, &o.logLevel, "warn")
+	cmdflag.Allow(cmd, &o.access.AllowHosts, &o.access.AllowOrigins)
+	cmdflag.LogLevel(cmd, &o.logLevel, "warn")
 }
 
 // check validates the flags that do not concern the connection to the cluster, and reports all
@@ -165,10 +166,10 @@ func (o *attachOptions) flags(cmd *cobra.Command) {
 func (o *attachOptions) check() error {
 	var err error
 	o.access.Listen, err = parseListen(o.access.Listen)
-	errs := []error{err, checkAllowed(o.access.AllowHosts, o.access.AllowOrigins)}
+	errs := []error{err, cmdflag.CheckAllowed(o.access.AllowHosts, o.access.AllowOrigins)}
 	o.lines = newMessageQueue()
 	o.Config.Build = version()
-	o.Config.Log = logger(o.logLevel)
+	o.Config.Log = cmdflag.Logger(o.logLevel)
 	o.Config.Tell = o.lines.add
 	if o.Config.Token, err = attachToken(o.tokenFile); err != nil {
 		errs = append(errs, exit.Usagef("--token-file: %w", err))

@@ -13,8 +13,9 @@ import (
 	"github.com/spf13/cobra"
 	"golang.org/x/term"
 
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 	"github.com/raftarium/raftarium/internal/system/exit"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd/etcdctl"
 )
@@ -43,7 +44,7 @@ func (o *attachOptions) addEtcdctlFlags(cmd *cobra.Command) {
 	f.Duration(etcdctl.CommandTimeout, 0, "timeout for each etcd request; one second by default")
 	f.StringSlice(etcdctl.MetricsURLs, nil, "comma-separated `URLs` of the etcd members' "+
 		"--listen-metrics-urls, if their client ports serve no metrics")
-	choiceFlag(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint, metrics "+
+	cmdflag.Choice(cmd, &o.Preset, "preset", "", etcdctl.Presets, "use the etcd endpoint, metrics "+
 		"port and certificates of a control plane node of this Kubernetes distribution")
 
 	// The first two hidden flags are rejected later with an explanation. The others are accepted
@@ -118,7 +119,7 @@ func (o *attachOptions) flagSettings(cmd *cobra.Command, args []string) (etcdctl
 	if o.PasswordFile == "" || s[etcdctl.Password].Value != "" {
 		return s, nil
 	}
-	text, err := server.ReadText(o.PasswordFile, maxPasswordBytes)
+	text, err := boundedfile.ReadText(o.PasswordFile, maxPasswordBytes)
 	password := strings.TrimRight(string(text), "\r\n")
 	if err == nil && password == "" {
 		err = fmt.Errorf("%s is empty", o.PasswordFile)

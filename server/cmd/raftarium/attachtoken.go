@@ -6,7 +6,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 )
 
 // tokenVariables maps each product to the environment variable from which its own CLI reads a
@@ -21,7 +21,7 @@ func attachToken(path string) (func(product string) string, error) {
 	var mu sync.Mutex
 	var token string
 	read := func() error {
-		text, err := server.ReadText(path, maxPasswordBytes)
+		text, err := boundedfile.ReadText(path, maxPasswordBytes)
 		token = cmp.Or(strings.TrimSpace(string(text)), token)
 		return err
 	}

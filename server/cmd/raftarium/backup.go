@@ -13,9 +13,9 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/node/backup"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
 
@@ -33,8 +33,8 @@ func backupCommand() *cobra.Command {
 		Use:        "backup FILE|-",
 		SuggestFor: []string{"snapshot", "save", "dump"},
 		Short:      "Save the data of a running cluster in one file, or verify such a file",
-		Long: paragraphs("Save the data of a running cluster in one file: the keys or the ledger "+
-			"of every Raft group, and the client sessions that make retries safe. The file "+
+		Long: console.Paragraphs("Save the data of a running cluster in one file: the keys or the "+
+			"ledger of every Raft group, and the client sessions that make retries safe. The file "+
 			"contains every write that was acknowledged before the command started. With --group "+
 			"it contains only that group. 'raftarium restore' creates a new cluster from it.",
 			"The file is created only once it is complete and verified, and is gzipped if its "+
@@ -152,7 +152,7 @@ func (o *backupOptions) checkOverwrite(path string) error {
 func (o *backupOptions) fetch(ctx context.Context, to io.Writer,
 	name string) ([]*backup.Summary, error) {
 	const what = "making the backup"
-	if err := server.CheckGroup(o.Group); o.Group != "" && err != nil {
+	if err := catalog.CheckName(o.Group); o.Group != "" && err != nil {
 		return nil, exit.Usagef("--group: %w", err)
 	}
 

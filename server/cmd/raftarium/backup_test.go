@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/store"
 )
 
 // startRestored starts the servers of a restored cluster with the command lines that restore
@@ -144,7 +144,7 @@ func TestASurvivorBeginsANewCluster(t *testing.T) {
 	_, err = restore()
 	refusedWith(t, err, exit.Failed, "S2 can be reached")
 	s.kill(2)
-	before, err := store.Inspect(dir, store.ReadOnly())
+	before, err := logstore.Inspect(dir, logstore.ReadOnly())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +157,7 @@ func TestASurvivorBeginsANewCluster(t *testing.T) {
 			t.Errorf("%q is missing in\n%s", part, said)
 		}
 	}
-	if after, err := store.Inspect(dir, store.ReadOnly()); err != nil || after.Last != before.Last ||
+	if after, err := logstore.Inspect(dir, logstore.ReadOnly()); err != nil || after.Last != before.Last ||
 		after.Identity != before.Identity {
 		t.Errorf("the old directory has changed: %+v, %v", after, err)
 	}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/loadgen"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
@@ -28,9 +29,9 @@ func benchCommand() *cobra.Command {
 		Use:        "bench",
 		SuggestFor: []string{"benchmark", "perf"},
 		Short:      "Measure the throughput and latency of a running cluster",
-		Long: paragraphs("Measure the throughput and latency of a running cluster. Each client "+
-			"waits for a response before it sends its next request. The result includes latency "+
-			"percentiles and a histogram.",
+		Long: console.Paragraphs("Measure the throughput and latency of a running cluster. Each "+
+			"client waits for a response before it sends its next request. The result includes "+
+			"latency percentiles and a histogram.",
 			"The benchmark writes keys that start with raftarium-bench/ and deletes them "+
 				"afterwards. Ledger entries cannot be deleted, so benchmarking a ledger requires "+
 				"--append."),

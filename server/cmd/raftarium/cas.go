@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
 // casOptions holds the flags of cas.
@@ -26,7 +27,7 @@ func casCommand() *cobra.Command {
 		Use:        "cas KEY OLD NEW",
 		SuggestFor: []string{"txn"},
 		Short:      "Set a key if its current value is OLD (compare and set)",
-		Long: paragraphs("Set a key to NEW if its current value is OLD (compare and set). "+
+		Long: console.Paragraphs("Set a key to NEW if its current value is OLD (compare and set). "+
 			"Otherwise nothing changes, the exit status is 1, and the error shows the current "+
 			"value. With --absent, omit OLD: the key must not exist. With --value-file, omit "+
 			"NEW. Values that start with a hyphen need -- before the key; a single - is an "+

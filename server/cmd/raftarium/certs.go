@@ -13,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/certnames"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
@@ -30,10 +31,10 @@ func certsCommand() *cobra.Command {
 		Use:        "certs DIR HOST...",
 		SuggestFor: []string{"cert", "tls", "ca"},
 		Short:      "Create a certificate authority and TLS certificates",
-		Long: paragraphs("Issue a certificate for each HOST, which is a machine's name, its IP "+
-			"address, or a wildcard such as '*.db.example'. Separate several names of one machine "+
-			"with commas; the files are named after the first. Each certificate is also valid for "+
-			"connections to localhost.",
+		Long: console.Paragraphs("Issue a certificate for each HOST, which is a machine's name, "+
+			"its IP address, or a wildcard such as '*.db.example'. Separate several names of one "+
+			"machine with commas; the files are named after the first. Each certificate is also "+
+			"valid for connections to localhost.",
 			"DIR is the folder of the certificate authority (CA), which is created if there is "+
 				"none. For a cluster from 'raftarium init', name its folder ca. All servers and "+
 				"clients need DIR/ca.crt. Anyone who has DIR/ca.key can issue certificates, so "+

@@ -19,6 +19,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/check"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
 )
 
@@ -27,11 +28,12 @@ func checkCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "check FILE",
 		Short: "Check whether a recording violates a safety property of Raft",
-		Long: paragraphs("Check whether a binary or ndjson recording violates a safety property "+
-			"of Raft. The exit status is 3 if a property is violated, and 0 if all were checked "+
-			"throughout and hold. Otherwise it is 4, undecided: for example, the recording "+
-			"starts in the middle of the run, events are missing, or the file is cut off. With "+
-			"--linear, the command also checks whether the clients' operations are linearizable.",
+		Long: console.Paragraphs("Check whether a binary or ndjson recording violates a safety "+
+			"property of Raft. The exit status is 3 if a property is violated, and 0 if all were "+
+			"checked throughout and hold. Otherwise it is 4, undecided: for example, the "+
+			"recording starts in the middle of the run, events are missing, or the file is cut "+
+			"off. With --linear, the command also checks whether the clients' operations "+
+			"are linearizable.",
 			"A property that could not be checked is listed as 'not observable', and one that "+
 				"was checked only in part as 'partly checked', each with the reason. Limits "+
 				"that every recording of the same kind has, such as one of real servers or of "+

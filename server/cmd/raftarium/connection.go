@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
@@ -68,7 +69,7 @@ func (a *connection) register(cmd *cobra.Command, graceful bool) {
 	f.DurationVar(&a.Timeout, "timeout", remote.DefaultTimeout, "how long to wait for the "+
 		"cluster, e.g. 500ms or 1m")
 	jsonFlag(cmd, &a.json)
-	tlsFlags(cmd, &a.TLS, "client certificate `file`, for servers that require one",
+	cmdflag.TLS(cmd, &a.TLS, "client certificate `file`, for servers that require one",
 		"CA certificate `file` for verifying the servers; enables TLS")
 }
 

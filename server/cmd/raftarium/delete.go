@@ -10,6 +10,7 @@ import (
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
 // deleteOptions holds the flags of del.
@@ -26,8 +27,8 @@ func delCommand() *cobra.Command {
 		Aliases:    []string{"delete"},
 		SuggestFor: []string{"rm"},
 		Short:      "Delete a key, or all keys that begin with a prefix",
-		Long: paragraphs("Delete a key, wait until the delete is committed, and print its log "+
-			"index. The exit status is 1 if the key did not exist.",
+		Long: console.Paragraphs("Delete a key, wait until the delete is committed, and print its "+
+			"log index. The exit status is 1 if the key did not exist.",
 			"With --if-value, delete the key only if it has exactly that value. Otherwise nothing "+
 				"changes, the exit status is 1, and the error shows the current value.",
 			"With --prefix, delete all keys that start with KEY and print their number, which "+

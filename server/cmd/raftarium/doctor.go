@@ -12,10 +12,13 @@ import (
 	"github.com/google/uuid"
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/repair"
 	"github.com/raftarium/raftarium/store"
 )
@@ -24,7 +27,7 @@ import (
 type remedy struct {
 	asLearner bool
 	moved     bool
-	id        nodeID
+	id        cmdflag.ID
 	cluster   string
 	timeout   time.Duration
 	asJSON    bool
@@ -35,8 +38,8 @@ func doctorCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "doctor DIR",
 		Short: "Explain what is wrong with a server's data directory, and what to do",
-		Long: paragraphs("Explain what is wrong with a server's data directory, what that means "+
-			"for the cluster, and what you can do. It reads the stores of all Raft groups. "+
+		Long: console.Paragraphs("Explain what is wrong with a server's data directory, what that "+
+			"means for the cluster, and what you can do. It reads the stores of all Raft groups. "+
 			"Without --as-learner or --moved it changes nothing.",
 			"--as-learner moves damaged files aside and creates an empty store for a new server, "+
 				"which then replaces the damaged one. --moved confirms that the whole directory "+
@@ -134,7 +137,7 @@ func (d *diagnosis) read(dir string) (err error) {
 	}
 	for _, group := range datadir.GroupDirs(dir) {
 		v, err := datadir.Verify(group)
-		if errors.Is(err, store.ErrNoStore) {
+		if errors.Is(err, logstore.ErrNoStore) {
 			continue // the server creates it again
 		}
 		if err != nil {
@@ -328,7 +331,8 @@ func (r *remedy) replace(out io.Writer, d *diagnosis) error {
 			"cluster it belongs to, so name it", text)
 	}
 	id := raft.NodeID(r.id)
-	aside, err := store.Renew(v.Directory, store.Identity{Cluster: cluster, Node: id}, store.OS())
+	aside, err := logstore.Renew(v.Directory, store.Identity{Cluster: cluster, Node: id},
+		store.OS())
 	if err == nil {
 		err = datadir.MoveGroups(v.Directory, aside)
 	}

@@ -16,11 +16,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -174,7 +175,7 @@ func TestCopied(t *testing.T) {
 	if out, err := exec.Command("cp", "-a", old, dir).CombinedOutput(); err != nil {
 		t.Fatalf("%v: %s", err, out)
 	}
-	if in, err := store.Inspect(dir, store.ReadOnly()); err != nil || !in.Report.Copied {
+	if in, err := logstore.Inspect(dir, logstore.ReadOnly()); err != nil || !in.Report.Copied {
 		t.Skipf("this file system tells no file from its copy: %v", err)
 	}
 	moved := []string{"doctor", dir, "--moved"}

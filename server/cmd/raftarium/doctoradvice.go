@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"io"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
-	"github.com/raftarium/raftarium/store"
 )
 
 // stopOthersFirst is advice that keeps empty servers from electing a member that lacks their
@@ -18,7 +18,7 @@ const stopOthersFirst = "Before that start, stop all other servers that lack the
 // explainEmpty prints advice for a data directory without a store if found is store.ErrNoStore. It
 // returns found unchanged.
 func explainEmpty(out io.Writer, dir string, found error) error {
-	if !errors.Is(found, store.ErrNoStore) {
+	if !errors.Is(found, logstore.ErrNoStore) {
 		return found
 	}
 	fmt.Fprintf(out, "%s: no store\n", dir)

@@ -22,7 +22,7 @@ func eventsCommand() *cobra.Command {
 		Use:        "events",
 		Short:      "Stream the events of a running cluster, with explanations",
 		SuggestFor: []string{"watch-log", "logs"},
-		Long: paragraphs("Stream the events of a running cluster until Ctrl-C: elections, "+
+		Long: console.Paragraphs("Stream the events of a running cluster until Ctrl-C: elections, "+
 			"membership changes, server failures and writes. Each line shows the time, the "+
 			"server, what it did and why, and the section of the Raft paper.",
 			"The output may start with events from the servers' history, at their own times.",

@@ -14,6 +14,7 @@ import (
 	"github.com/raftarium/raftarium/internal/runs/export"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
 	"github.com/raftarium/raftarium/server/internal/tools/diagram"
@@ -63,9 +64,9 @@ func exportCommand() *cobra.Command {
 		Use:   "export RECORDING",
 		Short: "Convert a recording for other programs, or into a picture",
 		Long: "Convert a recording, in the binary form or as ndjson, into one of these:\n\n" +
-			b.String() + "\n\n" + paragraphs(fmt.Sprintf("A sequence diagram has at most %d rows "+
-			"for each lifeline, and as Mermaid at most %d characters. For a larger one, the "+
-			"command writes nothing, and suggests a range for --from and --to.",
+			b.String() + "\n\n" + console.Paragraphs(fmt.Sprintf("A sequence diagram has at most "+
+			"%d rows for each lifeline, and as Mermaid at most %d characters. For a larger one, "+
+			"the command writes nothing, and suggests a range for --from and --to.",
 			diagram.MaxRowsPerLifeline, mermaid.MaxBytes),
 			"The exit status is 4 if the recording is truncated or damaged; the readable part is "+
 				"still written."),
@@ -80,8 +81,8 @@ func exportCommand() *cobra.Command {
 		},
 	}
 	f := cmd.Flags()
-	choiceFlag(cmd, &o.as, "as", "ndjson", exportNames(), "`format` to write: "+
-		or(exportNames()))
+	cmdflag.Choice(cmd, &o.as, "as", "ndjson", exportNames(), "`format` to write: "+
+		cmdflag.Or(exportNames()))
 	f.StringVarP(&o.out, "out", "o", "", "output `file`; standard output by default")
 	forceFlag(cmd, &o.force, "--out")
 	f.DurationVar(&o.at, "at", 0, "time in the run that an svg shows, e.g. 1.5s; the end by "+

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 )
 
 // FuzzPeers reads any list of servers from the command line: those that it names can be, and whom
@@ -14,7 +15,7 @@ func FuzzPeers(f *testing.F) {
 	f.Add("1=a:b:c", false, uint(1<<32-256))
 	f.Add("=,==,1=x:1,1=x:1", false, ^uint(0))
 	f.Fuzz(func(t *testing.T, text string, gone bool, number uint) {
-		peers, err := parsePeers("--peers", text, gone)
+		peers, err := cmdflag.ParsePeers("--peers", text, gone)
 		if err == nil && len(peers) == 0 {
 			t.Errorf("%q names nobody", text)
 		}
@@ -24,7 +25,7 @@ func FuzzPeers(f *testing.F) {
 			}
 		}
 		can := number > 0 && number < uint(raft.FirstOutsider)
-		if id, err := parseID(fmt.Sprint(" s", number)); (err == nil) != can || can &&
+		if id, err := cmdflag.ParseID(fmt.Sprint(" s", number)); (err == nil) != can || can &&
 			uint(id) != number {
 			t.Errorf("%d became %d: %v", number, id, err)
 		}

@@ -12,23 +12,20 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/system/exit"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/cluster/survey"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
 )
-
-// groupsFlag registers --groups, which lists the additional Raft groups of a cluster.
-func groupsFlag(cmd *cobra.Command, to *[]string) {
-	cmd.Flags().StringSliceVar(to, "groups", nil, "`names` of additional Raft groups, e.g. "+
-		"orders,users")
-}
 
 func groupsCommand() *cobra.Command {
 	cmd := parentCommand(&cobra.Command{
 		Use:   "groups",
 		Short: "List and add the Raft groups of a cluster",
-		Long: paragraphs("List and add the Raft groups of a cluster. Each has data and a leader "+
-			"of its own, and all share the servers.", "Other commands have the flag --group."),
+		Long: console.Paragraphs("List and add the Raft groups of a cluster. Each has data and a "+
+			"leader of its own, and all share the servers.",
+			"Other commands have the flag --group."),
 		Example: `  raftarium groups list
   raftarium groups add orders --token-file token
   raftarium put --group orders colour blue`,
@@ -86,11 +83,11 @@ func groupsAddCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "add NAME",
 		Short: "Add a group to all servers",
-		Long: paragraphs("Add a Raft group on all servers, and wait until it has a leader. " +
-			"Groups cannot be removed yet."),
+		Long: console.Paragraphs("Add a Raft group on all servers, and wait until it has a " +
+			"leader. Groups cannot be removed yet."),
 		Example: `  raftarium groups add orders --token-file data/token`,
 		Args:    namedArgs("NAME"), RunE: func(cmd *cobra.Command, args []string) error {
-			if err := server.CheckGroup(args[0]); err != nil {
+			if err := catalog.CheckName(args[0]); err != nil {
 				return exit.Invalid(err)
 			}
 			body, err := json.Marshal(wire.GroupRequest{Name: args[0], Machine: machine,
@@ -132,8 +129,9 @@ func groupsAddCommand() *cobra.Command {
 
 	a.flags(cmd)
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
-	choiceFlag(cmd, &machine, "machine", "", machines, "the group's state machine; by default "+
-		"the same as the first group's")
+	cmdflag.Choice(cmd, &machine, "machine", "", cmdflag.Machines,
+		"the group's state machine; by default "+
+			"the same as the first group's")
 	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, "+
 		"has data of the group; use it only if 'raftarium status' asks for it")
 	return cmd

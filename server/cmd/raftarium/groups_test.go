@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 )
 
 // TestAllGroupsAreSavedAndRestored uses one group from --groups and a ledger group that is added

@@ -5,10 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"runtime"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,7 +14,8 @@ import (
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
-	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/clusterinit"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
@@ -28,9 +26,9 @@ func initCommand() *cobra.Command {
 		Use:        "init DIR [HOST:PORT...]",
 		SuggestFor: []string{"create", "new", "setup"},
 		Short:      "Create the settings, credentials and certificates of a new cluster",
-		Long: paragraphs("Create the files of a new cluster with TLS in DIR, and print the "+
-			"commands that start it. There is one server for each HOST:PORT. Without addresses, "+
-			"there are three servers on free ports of 127.0.0.1.",
+		Long: console.Paragraphs("Create the files of a new cluster with TLS in DIR, and print "+
+			"the commands that start it. There is one server for each HOST:PORT. Without "+
+			"addresses, there are three servers on free ports of 127.0.0.1.",
 			"DIR gets a folder for each server and one for clients. Each can be copied to another "+
 				"machine, and holds only the secrets that its owner needs. DIR/ca has the key of "+
 				"the certificate authority, which no server needs; 'raftarium certs' uses it to "+
@@ -68,7 +66,7 @@ func initCommand() *cobra.Command {
 		},
 	}
 
-	storeFlag(cmd, &plan.Store)
+	cmdflag.Store(cmd, &plan.Store)
 	cmd.Flags().BoolVar(&plan.AllowFaults, "allow-faults", false, "allow holders of the token to "+
 		"cut links, force elections and take snapshots")
 	return cmd
@@ -94,7 +92,7 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 
 	command := func(verb, folder string, flags ...string) {
 		settings := filepath.Join(path(folder), clusterinit.SettingsFile)
-		fmt.Fprintf(out, "  %s\n", commandLine(append([]string{verb, "--config", settings},
+		fmt.Fprintf(out, "  %s\n", console.CommandLine(append([]string{verb, "--config", settings},
 			flags...)...))
 	}
 	for i := range p.Addresses {
@@ -107,20 +105,6 @@ func printNextSteps(out io.Writer, p *clusterinit.Plan) {
 		fmt.Fprintln(out, "\nTo cut links from the web UI too, set allow-faults to true in the "+
 			"settings of each server.")
 	}
-}
-
-// commandLine returns a command of this program for the user's shell. It names the program as it
-// was started, unless the PATH leads to the same place.
-func commandLine(args ...string) string {
-	program := os.Args[0]
-	if found, err := exec.LookPath("raftarium"); err == nil && found == program {
-		program = "raftarium"
-	}
-	line := humanize.Shell(append([]string{program}, args...)...)
-	if runtime.GOOS == "windows" && humanize.Shell(program) != program {
-		return "& " + line // without this operator, PowerShell takes a quoted path for a string
-	}
-	return line
 }
 
 // warnOfUnusablePorts names the loopback addresses at which a server could not listen now.

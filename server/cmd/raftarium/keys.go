@@ -11,6 +11,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
 	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 )
@@ -26,8 +27,8 @@ func putCommand() *cobra.Command {
 		Use:        "put KEY [VALUE|-]",
 		SuggestFor: []string{"set"},
 		Short:      "Set the value of a key",
-		Long: paragraphs("Set the value of a key. Without VALUE, or with -, the value is read "+
-			"from standard input, byte for byte. A value that starts with a hyphen needs -- "+
+		Long: console.Paragraphs("Set the value of a key. Without VALUE, or with -, the value is "+
+			"read from standard input, byte for byte. A value that starts with a hyphen needs -- "+
 			"before the key, as in 'put -- t -5'. The command waits until the write is committed "+
 			"and prints its log index.",
 			ttlHelp, writeFailureHelp, kvHelp),
@@ -76,7 +77,7 @@ func getCommand() *cobra.Command {
 			"--limit":            "'raftarium list PREFIX --values --limit NUMBER'",
 		},
 		Short: "Print the value of a key",
-		Long: paragraphs("Print the value of a key, byte for byte. If the output is a "+
+		Long: console.Paragraphs("Print the value of a key, byte for byte. If the output is a "+
 			"terminal, control characters are escaped and a newline is added. The read is "+
 			"linearizable: it sees every write that was acknowledged before it started. The exit "+
 			"status is 1 if the key does not exist.",
@@ -165,9 +166,9 @@ func renewCommand() *cobra.Command {
 		Use:        "renew KEY",
 		SuggestFor: []string{"keep-alive", "keepalive", "touch", "expire"},
 		Short:      "Restart the time to live of a key",
-		Long: paragraphs("Restart the time to live (TTL) of a key without changing its value. "+
-			"--ttl sets a new TTL, even if the key had none. The exit status is 1 if the key has "+
-			"expired or does not exist.",
+		Long: console.Paragraphs("Restart the time to live (TTL) of a key without changing its "+
+			"value. --ttl sets a new TTL, even if the key had none. The exit status is 1 if the "+
+			"key has expired or does not exist.",
 			"The command renews the key no matter who wrote it. To renew it only while it has "+
 				"your value, use 'raftarium cas --ttl 30s KEY OWNER OWNER'. 'raftarium lock' "+
 				"renews its lock by itself.", writeFailureHelp, kvHelp),

@@ -16,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/internal/protocol/errcode"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
@@ -30,11 +31,11 @@ func watchCommand() *cobra.Command {
 		Use:         "watch KEY",
 		Annotations: map[string]string{"--rev": "--from", "--revision": "--from"},
 		Short:       "Print the changes of a key or prefix as they happen",
-		Long: paragraphs("Print each change of a key exactly once and in order, until Ctrl-C. "+
-			"Each line shows the log index, the operation (put, delete or expire), the key and, "+
-			"for a put, the value. Ambiguous text is quoted. With --prefix, KEY is a prefix; "+
-			"omit it to watch all keys.", "The command fails over to another server when one "+
-			"fails. The exit status is 1 if no server still retains the requested changes, as "+
+		Long: console.Paragraphs("Print each change of a key exactly once and in order, until "+
+			"Ctrl-C. Each line shows the log index, the operation (put, delete or expire), the "+
+			"key and, for a put, the value. Ambiguous text is quoted. With --prefix, KEY is a "+
+			"prefix; omit it to watch all keys.", "The command fails over to another server when "+
+			"one fails. The exit status is 1 if no server still retains the requested changes, as "+
 			"after a restore, or if --from is beyond the end of the log. It is 5 after any other "+
 			"failure.",
 			"If the cluster is unavailable for more than a few seconds, the command says so on "+

@@ -22,6 +22,7 @@ import (
 	"github.com/raftarium/raftarium/internal/lab/runner/target"
 	"github.com/raftarium/raftarium/internal/lab/runner/wasmcache"
 	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/lab/pageserver"
 	"github.com/raftarium/raftarium/server/internal/tools/lab/session"
 	"github.com/raftarium/raftarium/server/internal/tools/outfile"
@@ -42,8 +43,8 @@ func labCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "lab PATH | lab -- COMMAND...",
 		Short: "Find the bug in your own Raft, and show it",
-		Long: paragraphs("Run your own Raft, unchanged, in a simulated cluster with faults. If "+
-			"it breaks a rule, the run is minimized, explained and shown in the web UI.",
+		Long: console.Paragraphs("Run your own Raft, unchanged, in a simulated cluster with "+
+			"faults. If it breaks a rule, the run is minimized, explained and shown in the web UI.",
 			"PATH is a checkout of the MIT 6.5840 labs, a Go program that speaks Maelstrom's "+
 				"lin-kv protocol, or a JavaScript file from the web UI's levels. These run in a "+
 				"sandbox, without access to files or the network. Any other PATH is refused.",

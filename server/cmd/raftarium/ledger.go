@@ -27,9 +27,9 @@ func appendCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "append [BODY|-]",
 		Short: "Append an entry to the ledger",
-		Long: paragraphs("Append an entry to the ledger. Without BODY, or with -, the body is "+
-			"read from standard input, byte for byte. The command waits until the entry is "+
-			"committed and prints its index, which you can pass to 'raftarium read'.",
+		Long: console.Paragraphs("Append an entry to the ledger. Without BODY, or with -, the "+
+			"body is read from standard input, byte for byte. The command waits until the entry "+
+			"is committed and prints its index, which you can pass to 'raftarium read'.",
 			writeFailureHelp, ledgerHelp),
 		Example: `  raftarium append hello
   raftarium append < order.json`,
@@ -62,8 +62,8 @@ func readCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "read INDEX",
 		Short: "Print a ledger entry, or follow the ledger from an index",
-		Long: paragraphs("Print the body of the ledger entry at an index, byte for byte. If "+
-			"the output is a terminal, control characters are escaped and a newline is added. "+
+		Long: console.Paragraphs("Print the body of the ledger entry at an index, byte for byte. "+
+			"If the output is a terminal, control characters are escaped and a newline is added. "+
 			"The exit status is 1 if there is no such entry.",
 			"With --follow, also print all later entries as they are committed, each followed "+
 				"by a newline, until Ctrl-C. 'read 0 --follow' starts at the oldest retained "+

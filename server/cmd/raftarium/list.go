@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
 // listOptions holds the flags of list.
@@ -30,8 +31,8 @@ func listCommand() *cobra.Command {
 			"--keys-only": "no flag, as only --values prints values",
 		},
 		Short: "List the keys, or those that begin with a prefix",
-		Long: paragraphs("List all keys, or those with a prefix, in byte order, one per line. "+
-			"Keys and values that contain quotes, backslashes or unprintable characters are "+
+		Long: console.Paragraphs("List all keys, or those with a prefix, in byte order, one per "+
+			"line. Keys and values that contain quotes, backslashes or unprintable characters are "+
 			"quoted as in Go; 'raftarium get' prints a value unchanged.",
 			"A long list is read in pages of up to 1000 keys, so it is not a snapshot of one "+
 				"moment. --timeout applies to each page.", jsonTTLHelp, readFailureHelp, kvHelp),

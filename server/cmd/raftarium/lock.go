@@ -12,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/protocol/ttl"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/lockrun"
 )
@@ -34,8 +35,8 @@ func lockCommand() *cobra.Command {
 		Use:        "lock KEY -- COMMAND...",
 		SuggestFor: []string{"flock", "mutex"},
 		Short:      "Run a command while holding a lock",
-		Long: paragraphs("Wait for the lock KEY, run COMMAND, and release the lock. The lock is "+
-			"renewed while the command runs. The command receives the fencing token in "+
+		Long: console.Paragraphs("Wait for the lock KEY, run COMMAND, and release the lock. The "+
+			"lock is renewed while the command runs. The command receives the fencing token in "+
 			lockrun.TokenVariable+", as well as standard input, output and signals.",
 			"If the lock cannot be renewed, the command's process group receives SIGTERM and then "+
 				"SIGKILL, both before the key can expire. The group is also killed if raftarium "+

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
@@ -120,10 +121,10 @@ func command() *cobra.Command {
 				shell.Args = noArgs
 			}
 			c.Short = "Print a shell completion script"
-			c.Long = paragraphs(c.Short + ". The help of each shell says how to load it.")
+			c.Long = console.Paragraphs(c.Short + ". The help of each shell says how to load it.")
 		}
 	}
-	normalizeFlags(root)
+	cmdflag.Normalize(root)
 	plainBooleans(root)
 	return root
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/cluster/membership"
 	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 )
@@ -78,9 +80,9 @@ func membersAddCommand() *cobra.Command {
 		Use:         "add ID=HOST:PORT",
 		Annotations: map[string]string{"--peer-urls": "ID=HOST:PORT, as 4=10.0.0.4:7001"},
 		Short:       "Add a server, and promote it to a voter once it has caught up",
-		Long: paragraphs("Add a server as a learner, and promote it to a voter once it has "+
-			"caught up, so that the cluster never waits for it. The command prints its progress. "+
-			"If you interrupt it, finish with 'raftarium members promote'.",
+		Long: console.Paragraphs("Add a server as a learner, and promote it to a voter once it "+
+			"has caught up, so that the cluster never waits for it. The command prints its "+
+			"progress. If you interrupt it, finish with 'raftarium members promote'.",
 			"Use an ID that no server had before. Start the server before or after this command, "+
 				"with an empty --data, its own address in --joined, and the same --peers, "+
 				"--cluster and secret as the others. With 'raftarium run', pass only the ID; the "+
@@ -130,9 +132,9 @@ func membersReplaceCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "replace OLD ID=HOST:PORT",
 		Short: "Replace a server with a new one",
-		Long: paragraphs("Replace a server with a new one. Once the new server has caught up, " +
-			"one membership change promotes it and removes the old server, which may be down. " +
-			"'raftarium members add' explains how to start the new server."),
+		Long: console.Paragraphs("Replace a server with a new one. Once the new server has " +
+			"caught up, one membership change promotes it and removes the old server, which may " +
+			"be down. 'raftarium members add' explains how to start the new server."),
 		Example:           `  raftarium members replace 2 4=10.0.0.4:7001 --token-file token`,
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("OLD", "ID=HOST:PORT"),
@@ -153,9 +155,9 @@ func membersRemoveCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "remove ID",
 		Short: "Remove a server from the cluster",
-		Long: paragraphs("Remove a server from the cluster. Stop it afterwards, and do not use " +
-			"its ID again. The cluster refuses the removal unless a quorum of the remaining " +
-			"servers is running."),
+		Long: console.Paragraphs("Remove a server from the cluster. Stop it afterwards, and do " +
+			"not use its ID again. The cluster refuses the removal unless a quorum of the " +
+			"remaining servers is running."),
 		Example:           `  raftarium members remove 2 --token-file data/token`,
 		ValidArgsFunction: m.completeMembers,
 		Args:              namedArgs("ID"),
@@ -235,7 +237,7 @@ func (m *membersOptions) run(cmd *cobra.Command, args []string, do memberChange)
 }
 
 func parseMember(text string) (raft.NodeID, error) {
-	id, err := parseID(text)
+	id, err := cmdflag.ParseID(text)
 	if err != nil {
 		return 0, exit.Usagef("the server %q %w", text, err)
 	}
@@ -267,7 +269,7 @@ func (m *membersOptions) join(ctx context.Context, text string, learner bool,
 // run' chooses the address itself.
 func parseNewMember(text string, local bool) (raft.NodeID, string, error) {
 	name, _, named := strings.Cut(text, "=")
-	id, err := parseID(name)
+	id, err := cmdflag.ParseID(name)
 	switch {
 	case err != nil:
 		return 0, "", exit.Usagef("the new server %q must be ID=HOST:PORT, as 4=10.0.0.4:7001",
@@ -278,7 +280,7 @@ func parseNewMember(text string, local bool) (raft.NodeID, string, error) {
 	case local:
 		return id, "", nil
 	}
-	peers, err := parsePeers("the new server", text, false)
+	peers, err := cmdflag.ParsePeers("the new server", text, false)
 	if err != nil {
 		return 0, "", exit.Invalid(err)
 	}

@@ -73,32 +73,7 @@ func printBytes(out io.Writer, value []byte) error {
 // capital returns name with its first letter in upper case.
 func capital(name string) string { return strings.ToUpper(name[:1]) + name[1:] }
 
-// paragraphs wraps each text to 80 columns and joins the results with blank lines.
-func paragraphs(texts ...string) string {
-	for i, text := range texts {
-		texts[i] = wrap(text, "", 80)
-	}
-	return strings.Join(texts, "\n\n")
-}
-
 // chapter prints a heading followed by an indented, wrapped paragraph.
 func chapter(out io.Writer, title, format string, a ...any) {
-	fmt.Fprintf(out, "\n%s\n%s\n", title, wrap(fmt.Sprintf(format, a...), "  ", 90))
-}
-
-// wrap word-wraps text to the given width, and prefixes each line with indent.
-func wrap(text, indent string, columns int) string {
-	var lines []string
-	line := ""
-	for word := range strings.FieldsSeq(text) {
-		if line != "" && len(indent)+len(line)+1+len(word) > columns {
-			lines = append(lines, indent+line)
-			line = ""
-		}
-		if line != "" {
-			line += " "
-		}
-		line += word
-	}
-	return strings.Join(append(lines, indent+line), "\n")
+	fmt.Fprintf(out, "\n%s\n%s\n", title, console.Wrap(fmt.Sprintf(format, a...), "  ", 90))
 }

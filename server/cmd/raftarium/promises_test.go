@@ -52,9 +52,9 @@ func surface(cmd *cobra.Command) []string {
 			return
 		}
 		kind := f.Value.Type()
-		words, ok := f.Value.(choice)
-		if ok {
-			kind = "word"
+		var words []string
+		if strings.Contains(kind, "|") { // see cmdflag.Choice
+			kind, words = "word", strings.Split(kind, "|")
 		}
 		line := fmt.Sprintf("%s --%s %s", path, f.Name, kind)
 		if f.DefValue != "" && f.DefValue != "false" && f.DefValue != "[]" {
@@ -64,7 +64,7 @@ func surface(cmd *cobra.Command) []string {
 		if f.Shorthand != "" {
 			lines = append(lines, fmt.Sprintf("%s -%s is --%s", path, f.Shorthand, f.Name))
 		}
-		for _, word := range words.words {
+		for _, word := range words {
 			lines = append(lines, fmt.Sprintf("%s --%s takes %s", path, f.Name, word))
 		}
 	})

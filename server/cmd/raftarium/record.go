@@ -3,6 +3,7 @@ package main
 import (
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/recording"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
@@ -14,9 +15,9 @@ func recordCommand() *cobra.Command {
 		Use:        "record FILE",
 		Short:      "Record the events of a running cluster to a file, for the web UI and 'check'",
 		SuggestFor: []string{"capture", "trace"},
-		Long: paragraphs("Record the events of a running cluster to a file, until Ctrl-C. Open "+
-			"the file in the web UI to replay it. 'raftarium check' checks it for violations of "+
-			"Raft's properties, and 'raftarium export' converts it.",
+		Long: console.Paragraphs("Record the events of a running cluster to a file, until Ctrl-C. "+
+			"Open the file in the web UI to replay it. 'raftarium check' checks it for violations "+
+			"of Raft's properties, and 'raftarium export' converts it.",
 			"To have a recording when something goes wrong, run this command continuously with "+
 				"--last. It retains at least that much history in two files; the older one has "+
 				"'.before' in its name.",

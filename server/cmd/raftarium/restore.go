@@ -19,6 +19,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/node/backup"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
@@ -33,7 +34,7 @@ type restoreOptions struct {
 	dataAt   *positionedFlag
 	groups   []string
 	fromNode string
-	lost     nodeList
+	lost     cmdflag.IDs
 	bump     uint64
 	noBump   bool // --bump-index 0
 	asJSON   bool
@@ -46,10 +47,10 @@ func restoreCommand() *cobra.Command {
 		Annotations: map[string]string{"--bump-revision": "--bump-index",
 			"--mark-compacted": "--bump-index, which also makes watches from old indexes fail"},
 		Short: "Create a new cluster from a backup, or from one surviving server",
-		Long: paragraphs("Create a new cluster from a file written by 'raftarium backup', with "+
-			"all of its Raft groups. Each DIR becomes the data directory of a new server (S1, S2 "+
-			"and so on), so the cluster size may change. The cluster gets a new UUID, so servers "+
-			"of the old cluster cannot join it. The command prints how to start it. For "+
+		Long: console.Paragraphs("Create a new cluster from a file written by 'raftarium backup', "+
+			"with all of its Raft groups. Each DIR becomes the data directory of a new server "+
+			"(S1, S2 and so on), so the cluster size may change. The cluster gets a new UUID, so "+
+			"servers of the old cluster cannot join it. The command prints how to start it. For "+
 			"'raftarium run --data DATA', name the directories DATA/S1, DATA/S2 and so on.",
 			"FILE may be gzipped, a pipe, or - for standard input. Several files with groups of "+
 				"the same cluster are restored as one cluster. If the command fails, it removes "+

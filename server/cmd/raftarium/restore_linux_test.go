@@ -14,6 +14,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
@@ -84,12 +85,12 @@ func TestNothingAcceptsAKilledRestoreUntilItIsRepeated(t *testing.T) {
 
 			_, err := server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: address},
 				Cluster: uuid.New(), Secret: "known to all members", Store: kind, Dir: dir})
-			if !errors.Is(err, store.ErrUnfinished) {
+			if !errors.Is(err, logstore.ErrUnfinished) {
 				t.Errorf("server.New with the %s store returns %v", kind, err)
 			}
 		}
 	}
-	if _, err := store.OpenFile(dirs[0], store.Identity{}, store.OS()); !errors.Is(err, store.ErrUnfinished) {
+	if _, err := store.OpenFile(dirs[0], store.Identity{}, store.OS()); !errors.Is(err, logstore.ErrUnfinished) {
 		t.Errorf("store.OpenFile returns %v", err)
 	}
 

@@ -14,22 +14,22 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/tools/remote"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor"
 	"github.com/raftarium/raftarium/server/internal/tools/web/pagebuild"
 )
 
 // runOptions is what the command line says of a local cluster.
 type runOptions struct {
-	timeouts  timeoutOptions
-	cfg       supervisor.Config
-	files     tlsconfig.Files
-	restart   string
-	class     bool
-	preferred nodeList
-	logLevel  string
-	engine    string
-	etcd      string
+	timeouts cmdflag.Timeouts
+	cfg      supervisor.Config
+	files    tlsconfig.Files
+	restart  string
+	class    bool
+	logLevel string
+	engine   string
+	etcd     string
 }
 
 func runCommand() *cobra.Command {
@@ -37,10 +37,10 @@ func runCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "run",
 		Short: "Serve the web UI and run a real local cluster, with one process per server",
-		Long: paragraphs("Serve the web UI and run a real local cluster, with one process per "+
-			"server. From the web UI you can kill servers (SIGKILL), pause them (SIGSTOP) and cut "+
-			"their links. A server that you kill there stays down until you restart it. A server "+
-			"that exits for any other reason is restarted after a second.",
+		Long: console.Paragraphs("Serve the web UI and run a real local cluster, with one process "+
+			"per server. From the web UI you can kill servers (SIGKILL), pause them (SIGSTOP) and "+
+			"cut their links. A server that you kill there stays down until you restart it. A "+
+			"server that exits for any other reason is restarted after a second.",
 			"Running the command again with the same --data resumes the same cluster.",
 			"With --engine etcd, the servers are real etcd processes, and the web UI shows every "+
 				"message between them. You can kill and pause them, cut their links and write "+
@@ -73,25 +73,25 @@ func runCommand() *cobra.Command {
 	f.IntVar(&o.cfg.FirstPort, "first-port", 0, "`port` of the first server; the others "+
 		"use the ports after it; random free ports by default")
 	f.StringVar(&o.cfg.Dir, "data", "data", "`directory` for the cluster's data")
-	choiceFlag(cmd, &o.engine, "engine", "raftarium", []string{"raftarium", "etcd"},
+	cmdflag.Choice(cmd, &o.engine, "engine", "raftarium", []string{"raftarium", "etcd"},
 		"the Raft implementation that the servers run")
 	f.StringVar(&o.etcd, "etcd", "", "the etcd executable `file`, for --engine etcd; by default "+
 		"etcd from the PATH")
-	storeFlag(cmd, &o.cfg.Store)
-	machineFlag(cmd, &o.cfg.Machine)
-	groupsFlag(cmd, &o.cfg.Groups)
-	retainFlags(cmd, &o.cfg.RetainBytes, &o.cfg.RetainAge)
-	choiceFlag(cmd, &o.restart, "restart", "always", []string{"always", "never"},
+	cmdflag.Store(cmd, &o.cfg.Store)
+	cmdflag.Machine(cmd, &o.cfg.Machine)
+	cmdflag.Groups(cmd, &o.cfg.Groups)
+	cmdflag.Retain(cmd, &o.cfg.RetainBytes, &o.cfg.RetainAge)
+	cmdflag.Choice(cmd, &o.restart, "restart", "always", []string{"always", "never"},
 		"whether to restart servers that exit unexpectedly")
-	o.timeouts.flags(cmd)
-	leaseFlag(cmd, &o.cfg.LeaseReads)
-	lazyFlag(cmd, &o.cfg.LazyReplication)
-	preferredFlag(cmd, &o.preferred)
-	allowFlags(cmd, &o.cfg.AllowHosts, &o.cfg.AllowOrigins)
-	tlsFlags(cmd, &o.files, "certificate `file` for serving the web UI and the API over HTTPS; "+
+	o.timeouts.Register(cmd)
+	cmdflag.LeaseReads(cmd, &o.cfg.LeaseReads)
+	cmdflag.LazyReplication(cmd, &o.cfg.LazyReplication)
+	cmdflag.Preferred(cmd, &o.cfg.Preferred)
+	cmdflag.Allow(cmd, &o.cfg.AllowHosts, &o.cfg.AllowOrigins)
+	cmdflag.TLS(cmd, &o.files, "certificate `file` for serving the web UI and the API over HTTPS; "+
 		"'raftarium certs' creates one", "")
-	rotationFlags(cmd, &o.cfg.ReadTokenFile, &o.cfg.RotationGrace)
-	logFlag(cmd, &o.logLevel, "warn")
+	cmdflag.Rotation(cmd, &o.cfg.ReadTokenFile, &o.cfg.RotationGrace)
+	cmdflag.LogLevel(cmd, &o.logLevel, "warn")
 	return cmd
 }
 
@@ -100,10 +100,10 @@ func (o *runOptions) check() error {
 	listen, err := parseListen(o.cfg.Listen)
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
-	errs := []error{err, remote.CheckKeyPair(&o.files), checkAllowed(o.cfg.AllowHosts,
+	errs := []error{err, cmdflag.CheckKeyPair(&o.files), cmdflag.CheckAllowed(o.cfg.AllowHosts,
 		o.cfg.AllowOrigins),
-		checkRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.check(),
-		checkGrace(o.cfg.RotationGrace)}
+		cmdflag.CheckRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.Check(),
+		cmdflag.CheckGrace(o.cfg.RotationGrace)}
 	if o.cfg.Dir == "" {
 		errs = append(errs, exit.Usagef("--data is empty: name a directory for the cluster's data"))
 	}
@@ -115,13 +115,14 @@ func (o *runOptions) check() error {
 		return errors.Join(append(errs,
 			exit.Usagef("--nodes %d: a local cluster has 1 to 9 nodes", o.cfg.Nodes))...)
 	}
-	return errors.Join(append(errs, o.preferred.check(func(id raft.NodeID) error {
-		if int(id) > o.cfg.Nodes {
-			return fmt.Errorf("%v is not a node: the cluster starts with S1 to S%d", id,
-				o.cfg.Nodes)
-		}
-		return nil
-	}))...)
+	return errors.Join(append(errs, cmdflag.CheckPreferred(o.cfg.Preferred,
+		func(id raft.NodeID) error {
+			if int(id) > o.cfg.Nodes {
+				return fmt.Errorf("%v is not a node: the cluster starts with S1 to S%d", id,
+					o.cfg.Nodes)
+			}
+			return nil
+		}))...)
 }
 
 func (o *runOptions) run(out io.Writer) error {
@@ -133,8 +134,7 @@ func (o *runOptions) run(out io.Writer) error {
 		return fmt.Errorf("finding this program: %w", err)
 	}
 	o.cfg.Program, o.cfg.Restart, o.cfg.Build = program, o.restart == "always", version()
-	o.cfg.Raft, o.cfg.Log = o.timeouts.config(), logger(o.logLevel)
-	o.cfg.Preferred = o.preferred
+	o.cfg.Raft, o.cfg.Log = o.timeouts.Config(raft.DefaultConfig()), cmdflag.Logger(o.logLevel)
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	// Under nohup SIGHUP is ignored from the start, and the cluster is meant to outlive the
@@ -144,7 +144,7 @@ func (o *runOptions) run(out io.Writer) error {
 	defer stopHangups()
 	s, err := supervisor.Start(o.cfg)
 	if err != nil {
-		return remote.TLSFlagError(err)
+		return cmdflag.TLSFlagError(err)
 	}
 	o.greet(out, s)
 	s.Report(out)

@@ -14,8 +14,8 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
-	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/etcdrunner"
 )
 
@@ -48,13 +48,13 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 	e, err := etcdrunner.Start(ctx, etcdrunner.Config{Program: o.etcd, Dir: o.cfg.Dir,
 		Nodes: o.cfg.Nodes, Restart: o.restart == "always", Build: version(),
 		Page: attach.Access{Listen: o.cfg.Listen, AllowHosts: o.cfg.AllowHosts,
-			AllowOrigins: o.cfg.AllowOrigins}, Log: logger(o.logLevel), Tell: lines.add},
+			AllowOrigins: o.cfg.AllowOrigins}, Log: cmdflag.Logger(o.logLevel), Tell: lines.add},
 		childproc.Ports(o.cfg.FirstPort))
 	if err != nil && ctx.Err() != nil {
 		return nil // the user interrupted the startup
 	}
 	if err != nil {
-		return remote.TLSFlagError(err)
+		return cmdflag.TLSFlagError(err)
 	}
 
 	links := e.Links()

@@ -17,7 +17,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/boundedfile"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 )
 
 const (
@@ -33,9 +33,9 @@ func scenarioCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "scenario [NAME | FILE]",
 		Short: "Run a scenario, and print what is done and what happens",
-		Long: paragraphs("Run a built-in scenario or your own scenario file, and print each step " +
-			"and its outcome. Without an argument, the command lists the built-in scenarios. The " +
-			"exit status is 3 if an expectation of the scenario was not met."),
+		Long: console.Paragraphs("Run a built-in scenario or your own scenario file, and print " +
+			"each step and its outcome. Without an argument, the command lists the built-in " +
+			"scenarios. The exit status is 3 if an expectation of the scenario was not met."),
 		Example: `  raftarium scenario
   raftarium scenario figure8
   raftarium scenario ./mine.txt
@@ -139,7 +139,7 @@ func readScript(arg string) (file, text string, err error) {
 		text, err = named(arg)
 		return arg + ".txt", text, err
 	}
-	body, err := server.ReadText(arg, maxScenarioFile)
+	body, err := boundedfile.ReadText(arg, maxScenarioFile)
 	if errors.Is(err, fs.ErrNotExist) {
 		return "", "", fmt.Errorf("there is no file %s; 'raftarium scenario' lists the library",
 			arg)

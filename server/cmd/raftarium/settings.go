@@ -15,9 +15,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
-	"github.com/raftarium/raftarium/server"
 )
 
 // maxSettingsBytes limits the size of the --config file.
@@ -129,7 +129,7 @@ func applySettingsFile(cmd *cobra.Command, path string, unset map[string]*pflag.
 			filepath.Join(path, "raftarium.yaml"))
 	}
 
-	text, err := server.ReadText(path, maxSettingsBytes)
+	text, err := boundedfile.ReadText(path, maxSettingsBytes)
 	if err != nil {
 		return fmt.Errorf("--config: %w", err)
 	}

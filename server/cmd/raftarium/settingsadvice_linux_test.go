@@ -1,15 +1,11 @@
 package main
 
 import (
-	"log/slog"
 	"os"
 	"strings"
-	"syscall"
 	"testing"
 
 	"github.com/raftarium/raftarium/internal/system/exit"
-	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
 )
 
 func TestAnErrorNamesTheFileTheSettingAndTheRemedy(t *testing.T) {
@@ -31,9 +27,6 @@ func TestAnErrorNamesTheFileTheSettingAndTheRemedy(t *testing.T) {
 		}
 		noError(t, os.Rename("aside", "prod/s1/"+name))
 	}
-	for _, cause := range []error{syscall.EROFS, syscall.EACCES} {
-		refusedWith(t, withAdvice(&os.PathError{Op: "mkdir", Path: "d", Err: cause}, "d"), exit.Failed, "set --data")
-	}
 }
 
 func TestALinkedSettingsFileFindsItsFiles(t *testing.T) {
@@ -47,16 +40,5 @@ func TestALinkedSettingsFileFindsItsFiles(t *testing.T) {
 	noError(t, os.Mkdir("data", 0o700))
 	if dir, err := baseDirectory("link.yaml", file); dir != "" {
 		t.Errorf("with data beside the link, paths start at %q, %v", dir, err)
-	}
-}
-
-func TestAServerWarnsOfACopiedListenPort(t *testing.T) {
-	for listen, want := range map[string]bool{":7001": true, ":7004": false} {
-		var log strings.Builder
-		warnOfOtherPort(&server.Config{ID: 4, Joined: map[raft.NodeID]string{4: "db4:7004"},
-			Listen: listen, Log: slog.New(slog.NewTextHandler(&log, nil))})
-		if strings.Contains(log.String(), "change listen to port 7004") != want {
-			t.Errorf("listen %s: %q", listen, &log)
-		}
 	}
 }

@@ -25,6 +25,8 @@ import (
 	"github.com/raftarium/raftarium/raft/mutant"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/outfile"
 )
 
@@ -47,8 +49,8 @@ func simCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "sim",
 		Short: "Run a simulated cluster from a seed, checked as it runs",
-		Long: paragraphs("Run a simulated cluster, faster than real time. The same seed and " +
-			"flags produce the same events, and so the same hash, on every machine. The exit " +
+		Long: console.Paragraphs("Run a simulated cluster, faster than real time. The same seed " +
+			"and flags produce the same events, and so the same hash, on every machine. The exit " +
 			"status is 3 if a property of Raft is violated."),
 		Example: `  raftarium sim --nodes 5 --seed 7 --for 60s --json
   raftarium sim --faults --seed 3 --for 30s --events | less
@@ -67,10 +69,11 @@ func simCommand() *cobra.Command {
 	f.IntVar(&o.cfg.Nodes, "nodes", o.cfg.Nodes, "`number` of servers, 1 to 101")
 	f.Uint64Var(&o.cfg.Seed, "seed", o.cfg.Seed, "`number` that seeds all random choices")
 	f.DurationVar(&o.span, "for", time.Minute, "simulated time to run, e.g. 30s or 5m")
-	choiceFlag(cmd, &o.cfg.Store, "store", o.cfg.Store, append(slices.Clone(stores), "browser"),
+	cmdflag.Choice(cmd, &o.cfg.Store, "store", o.cfg.Store,
+		append(slices.Clone(cmdflag.Stores), "browser"),
 		"where servers save their state; memory is lost in a crash; browser is like file")
-	machineFlag(cmd, &o.cfg.Machine)
-	choiceFlag(cmd, &o.cfg.Scenario, "scenario", o.cfg.Scenario, sim.Scenarios(),
+	cmdflag.Machine(cmd, &o.cfg.Machine)
+	cmdflag.Choice(cmd, &o.cfg.Scenario, "scenario", o.cfg.Scenario, sim.Scenarios(),
 		"preset for the client load and the network timing")
 	f.BoolVar(&o.faults, "faults", false, "add random faults: crashes, pauses, cut links, lost "+
 		"messages")

@@ -24,9 +24,9 @@ func statusCommand() *cobra.Command {
 		Use:        "status",
 		SuggestFor: []string{"endpoint", "health"},
 		Short:      "Show the servers of a cluster, which one leads, and whether it can commit",
-		Long: paragraphs("Show the servers of a cluster, which one leads, and whether it can "+
-			"commit writes in every group, or in the one that --group names. If it cannot, the "+
-			"exit status is 1. With --wait it is also 1 if a member is still down or has not "+
+		Long: console.Paragraphs("Show the servers of a cluster, which one leads, and whether it "+
+			"can commit writes in every group, or in the one that --group names. If it cannot, "+
+			"the exit status is 1. With --wait it is also 1 if a member is still down or has not "+
 			"caught up when the wait ends.",
 			"A member has caught up when it has applied every write that preceded the command, "+
 				"and trails later ones by about a second at most. Without --group, that must "+

@@ -16,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft/sim"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/swarmrun"
 )
 
@@ -32,10 +33,10 @@ func swarmCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "swarm",
 		Short: "Test many simulated clusters under random faults",
-		Long: paragraphs("Run one simulated cluster per seed. The seed determines its size, " +
-			"options, load and faults. A run fails if a Raft property is violated, or if the " +
-			"cluster does not serve clients again soon after the last fault. A failing run is " +
-			"minimized and saved as a scenario. The exit status is 3 if any seed failed."),
+		Long: console.Paragraphs("Run one simulated cluster per seed. The seed determines its " +
+			"size, options, load and faults. A run fails if a Raft property is violated, or if " +
+			"the cluster does not serve clients again soon after the last fault. A failing run " +
+			"is minimized and saved as a scenario. The exit status is 3 if any seed failed."),
 		Example: `  raftarium swarm --seconds 1800
   raftarium swarm --seeds 10000 --shard 3/16 --json
   raftarium swarm --from 4711 --seeds 1`,

@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/raftarium/raftarium/internal/system/exit"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/connect"
 )
 
@@ -16,10 +17,10 @@ func tapCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tap ADVERTISED=LISTEN...",
 		Short: "Show each message between the members of an etcd test cluster",
-		Long: paragraphs("Proxy the peer traffic of an etcd cluster, version 3.4 or later, and "+
-			"show every message in the web UI, where you can also cut links. Use this only with "+
-			"test clusters: all peer traffic passes through this program, so the members lose "+
-			"contact when it exits.",
+		Long: console.Paragraphs("Proxy the peer traffic of an etcd cluster, version 3.4 or "+
+			"later, and show every message in the web UI, where you can also cut links. Use this "+
+			"only with test clusters: all peer traffic passes through this program, so the "+
+			"members lose contact when it exits.",
 			"Each argument describes one member. This program listens on ADVERTISED, the address "+
 				"that the member advertises (--initial-advertise-peer-urls), and forwards to "+
 				"LISTEN, the address where the member listens (--listen-peer-urls). A bare port "+

@@ -9,6 +9,8 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/cluster/membership"
 	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 )
@@ -19,16 +21,16 @@ func transferCommand() *cobra.Command {
 		Use:        "transfer [ID]",
 		SuggestFor: []string{"move-leader"},
 		Short:      "Transfer leadership to a server",
-		Long: paragraphs("Transfer leadership to a server, for example before maintenance on the " +
-			"leader. Without ID, the leader picks the most up-to-date follower. The command " +
-			"returns once there is a new leader."),
+		Long: console.Paragraphs("Transfer leadership to a server, for example before " +
+			"maintenance on the leader. Without ID, the leader picks the most up-to-date " +
+			"follower. The command returns once there is a new leader."),
 		Example: `  raftarium transfer 2 --token-file data/token
   raftarium transfer --endpoints 10.0.0.1:7001 --token-file token`,
 		Args:              namedArgs("[ID]"),
 		ValidArgsFunction: a.completeMembers, RunE: func(cmd *cobra.Command, args []string) error {
 			var to raft.NodeID
 			if len(args) > 0 {
-				id, err := parseID(args[0])
+				id, err := cmdflag.ParseID(args[0])
 				if err != nil {
 					return exit.Usagef("%s: ID %q %w", cmd.CommandPath(), args[0], err)
 				}

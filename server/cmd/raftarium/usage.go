@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/internal/text/humanize"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 )
 
 // namedArgs returns a validator for positional arguments, given their names as shown in the help.
@@ -241,7 +242,7 @@ func whyInvalid(e *pflag.InvalidValueError) string {
 		return "the duration is too long"
 	case kind == "duration":
 		return "must be a number with a unit (ms, s, m, h or d), as 500ms, 5s or 1h30m"
-	case strings.Contains(kind, "int") && isOutOfRange(kind, normalizeInteger(value)):
+	case strings.Contains(kind, "int") && isOutOfRange(kind, cmdflag.NormalizeInteger(value)):
 		return "the number is out of range"
 	case strings.HasPrefix(kind, "uint") && strings.HasPrefix(value, "-"):
 		return "must not be negative"

@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft/sim"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/static"
-	"github.com/raftarium/raftarium/store"
 )
 
 func versionCommand() *cobra.Command {
@@ -37,7 +37,7 @@ func versionCommand() *cobra.Command {
 // versionJSON returns the output of 'raftarium version --json'.
 func versionJSON() map[string]any {
 	release, commit := build()
-	return map[string]any{"version": release, "commit": commit, "store": store.Format,
+	return map[string]any{"version": release, "commit": commit, "store": logstore.Format,
 		"recordings": fmt.Sprintf("%d.%d", trace.Major, trace.Minor), "links": sim.Version,
 		"go": runtime.Version(), "platform": runtime.GOOS + "/" + runtime.GOARCH}
 }
@@ -47,7 +47,7 @@ func printVersion(out io.Writer) {
 	release, commit := build()
 	fmt.Fprintf(out, "raftarium %s\n", release)
 	fmt.Fprintf(out, "commit     %s\n", commit)
-	fmt.Fprintf(out, "store      format %d\n", store.Format)
+	fmt.Fprintf(out, "store      format %d\n", logstore.Format)
 	fmt.Fprintf(out, "recordings %d.%d\n", trace.Major, trace.Minor)
 	fmt.Fprintf(out, "links      %d\n", sim.Version)
 	fmt.Fprintf(out, "built with %s for %s/%s\n", runtime.Version(), runtime.GOOS, runtime.GOARCH)

@@ -7,10 +7,11 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
-	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 )
 
 func walCommand() *cobra.Command {
@@ -27,8 +28,8 @@ func walDumpCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "dump DIR",
 		Short: "Print each record of the log, including those that are no longer valid",
-		Long: paragraphs("Print each record of the log in a server's data directory, in the " +
-			"order of its files. This changes nothing, and the server may be running."),
+		Long: console.Paragraphs("Print each record of the log in a server's data directory, in " +
+			"the order of its files. This changes nothing, and the server may be running."),
 		Example: `  raftarium wal dump data/S1
   raftarium wal dump data/S1 --json --bodies`,
 		Args: oneArg("a data directory"),
@@ -38,7 +39,7 @@ func walDumpCommand() *cobra.Command {
 				return err
 			}
 			d := dump{out: cmd.OutOrStdout(), json: asJSON, bodies: bodies}
-			if err := store.Walk(args[0], store.ReadOnly(), d.item); err != nil {
+			if err := logstore.Walk(args[0], logstore.ReadOnly(), d.item); err != nil {
 				return err
 			}
 			if in.InUse {
@@ -62,7 +63,7 @@ type dump struct {
 	file   string
 }
 
-func (d *dump) item(it *store.Item) error {
+func (d *dump) item(it *logstore.Item) error {
 	if !d.bodies {
 		it.Data = nil
 	}
@@ -78,7 +79,7 @@ func (d *dump) item(it *store.Item) error {
 }
 
 // describe gives what a piece says.
-func describe(it *store.Item) string {
+func describe(it *logstore.Item) string {
 	switch it.What {
 	case "segment":
 		return fmt.Sprintf("from index %d, term %d, vote for %v", it.Index, it.Term, it.Vote)
@@ -104,9 +105,9 @@ func walVerifyCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "verify DIR",
 		Short: "Check whether a server can start on its data directory, and what is damaged",
-		Long: paragraphs("Read and verify a server's data directory, as the server does at " +
-			"startup. This changes nothing, and the server may be running. The exit status is 0 " +
-			"if the data is intact, and 3 if the server would refuse to start. It is 4 if the " +
+		Long: console.Paragraphs("Read and verify a server's data directory, as the server does " +
+			"at startup. This changes nothing, and the server may be running. The exit status is " +
+			"0 if the data is intact, and 3 if the server would refuse to start. It is 4 if the " +
 			"server may have lost data and would start in doubt, or if one copy of a redundant " +
 			"file is damaged."),
 		Example: `  raftarium wal verify data/S1 --json`,

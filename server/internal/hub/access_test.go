@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 )
 
@@ -16,7 +16,7 @@ func TestTheGuardRefusesCommandsWithTheReadOnlyToken(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	f, _, _ := two(t, Config{Guard: &server.Guard{Bind: "0.0.0.0:0", Credentials: tokens},
+	f, _, _ := two(t, Config{Guard: &authz.Guard{Bind: "0.0.0.0:0", Credentials: tokens},
 		May: func(Visitor) string { return "" },
 		Act: func(context.Context, trace.Command) error { return nil }})
 	for token, want := range map[string]trace.Kind{"full": trace.KindAccepted, "read": trace.KindRefused} {

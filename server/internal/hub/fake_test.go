@@ -22,7 +22,7 @@ import (
 	"github.com/raftarium/raftarium/internal/traces/world"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/events/historyjson"
 )
 
@@ -64,7 +64,7 @@ type fakeStream struct {
 func newFakeNode(t *testing.T, id raft.NodeID) *fakeNode {
 	n := &fakeNode{t: t, id: id, header: trace.Header{Major: trace.Major, Kind: trace.Live,
 		Cluster: cluster}, conns: make(chan *fakeStream, 100)}
-	g := &server.Guard{Bind: "127.0.0.1", Secret: secret}
+	g := &authz.Guard{Bind: "127.0.0.1", Secret: secret}
 	n.http, n.over = httptest.NewServer(g.Wrap(g.Member(n))), make(chan struct{})
 	t.Cleanup(func() {
 		close(n.over)

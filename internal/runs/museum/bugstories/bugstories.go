@@ -1,5 +1,6 @@
-// Package bugstories holds the stories of the museum of bugs: their texts, which internal/runs/museum
-// parses, and what the page shows with them. The format is described at the top of bugstories.txt.
+// Package bugstories holds the stories of the museum of bugs: their texts, which
+// internal/runs/museum parses, and what the page shows with them. The format is described at the
+// top of bugstories.txt.
 package bugstories
 
 import (

@@ -11,10 +11,14 @@ import (
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
-// HostNames parses a user-supplied list of host names. See server.HostNames.
+// HostNames extracts host names from user input. It accepts forms such as school.example,
+// school.example:8080, http://school.example/raft/ and [::1]:8080, and ignores the scheme, port and
+// path. Each item may contain several names, separated by commas or spaces.
 func HostNames(list []string) ([]string, error) { return parseList(list, parseHost) }
 
-// PageOrigins parses a user-supplied list of web origins. See server.PageOrigins.
+// PageOrigins normalizes web origins from user input. For example, https://school.example:443/raft/
+// and HTTPS://School.Example both become https://school.example. As in HostNames, each item may
+// contain several values.
 func PageOrigins(list []string) ([]string, error) { return parseList(list, parseOrigin) }
 
 // parseList splits each item at commas and white space, and parses every resulting word.

@@ -99,3 +99,7 @@ func (l *Limiter) crowded() bool {
 	}
 	return true
 }
+
+// IdleTime is how long a server keeps an idle connection. Clients that keep connections for their
+// next request should close them earlier.
+const IdleTime = 2 * time.Minute

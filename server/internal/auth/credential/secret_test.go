@@ -1,4 +1,4 @@
-package server
+package credential
 
 import (
 	"os"
@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"unicode/utf16"
+
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 )
 
 // tempFile writes text to a temporary file and returns its path.
@@ -55,7 +57,7 @@ func TestAnEndlessFileIsRefusedAtItsLimit(t *testing.T) {
 	if _, err := os.Stat("/dev/zero"); err != nil {
 		t.Skip("there is no /dev/zero here")
 	}
-	if _, err := ReadText("/dev/zero", 1<<20); err == nil ||
+	if _, err := boundedfile.ReadText("/dev/zero", 1<<20); err == nil ||
 		!strings.Contains(err.Error(), "longer than the 1048576 bytes") {
 		t.Errorf("%v", err)
 	}

@@ -1,4 +1,4 @@
-package main
+package cmdflag
 
 import (
 	"errors"
@@ -13,7 +13,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/transport/address"
 )
 
 // choice is a pflag.Value that accepts one of a fixed list of words.
@@ -22,8 +22,8 @@ type choice struct {
 	words []string
 }
 
-// choiceFlag registers a flag that accepts one of the given words, with shell completion.
-func choiceFlag(cmd *cobra.Command, to *string, name, value string, words []string, text string) {
+// Choice registers a flag that accepts one of the given words, with shell completion.
+func Choice(cmd *cobra.Command, to *string, name, value string, words []string, text string) {
 	*to = value
 	cmd.Flags().Var(choice{to, words}, name, text)
 	_ = cmd.RegisterFlagCompletionFunc(name,
@@ -41,14 +41,14 @@ func (c choice) Type() string { return strings.Join(c.words, "|") }
 func (c choice) Set(text string) error {
 	word := strings.ToLower(strings.TrimSpace(text))
 	if !slices.Contains(c.words, word) {
-		return errors.New("must be " + or(c.words))
+		return errors.New("must be " + Or(c.words))
 	}
 	*c.to = word
 	return nil
 }
 
-// or joins words as in "a, b or c".
-func or(words []string) string {
+// Or joins words as in "a, b or c".
+func Or(words []string) string {
 	last := len(words) - 1
 	if last < 1 {
 		return strings.Join(words, "")
@@ -56,11 +56,11 @@ func or(words []string) string {
 	return strings.Join(words[:last], ", ") + " or " + words[last]
 }
 
-// nodeID is a pflag.Value for a node ID, written as 2 or S2.
-type nodeID raft.NodeID
+// ID is a pflag.Value for a node ID, written as 2 or S2.
+type ID raft.NodeID
 
 // String implements pflag.Value.
-func (id *nodeID) String() string {
+func (id *ID) String() string {
 	if *id == 0 {
 		return ""
 	}
@@ -68,29 +68,29 @@ func (id *nodeID) String() string {
 }
 
 // Type implements pflag.Value.
-func (*nodeID) Type() string { return "id" }
+func (*ID) Type() string { return "id" }
 
 // Set implements pflag.Value.
-func (id *nodeID) Set(text string) error {
-	n, err := parseID(text)
-	*id = nodeID(n)
+func (id *ID) Set(text string) error {
+	n, err := ParseID(text)
+	*id = ID(n)
 	return err
 }
 
-// nodeList is a pflag.Value for a list of node IDs, written as 2,3 or S2,S3. The flag may be
+// IDs is a pflag.Value for a list of node IDs, written as 2,3 or S2,S3. The flag may be
 // repeated.
-type nodeList []raft.NodeID
+type IDs []raft.NodeID
 
 // String implements pflag.Value.
-func (l *nodeList) String() string { return strings.Join(l.GetSlice(), ",") }
+func (l *IDs) String() string { return strings.Join(l.GetSlice(), ",") }
 
 // Type implements pflag.Value.
-func (*nodeList) Type() string { return "ids" }
+func (*IDs) Type() string { return "ids" }
 
 // Set implements pflag.Value.
-func (l *nodeList) Set(text string) error {
+func (l *IDs) Set(text string) error {
 	for part := range strings.SplitSeq(text, ",") {
-		id, err := parseID(part)
+		id, err := ParseID(part)
 		if err != nil {
 			return errors.New("must be ids of nodes, as 2,3")
 		}
@@ -100,7 +100,7 @@ func (l *nodeList) Set(text string) error {
 }
 
 // GetSlice implements cobra.SliceValue, so that shell completion offers the flag more than once.
-func (l *nodeList) GetSlice() []string {
+func (l *IDs) GetSlice() []string {
 	texts := make([]string, len(*l))
 	for i, id := range *l {
 		texts[i] = strconv.FormatUint(uint64(id), 10)
@@ -108,8 +108,8 @@ func (l *nodeList) GetSlice() []string {
 	return texts
 }
 
-// parseID parses a node ID, written as 2 or S2.
-func parseID(text string) (raft.NodeID, error) {
+// ParseID parses a node ID, written as 2 or S2.
+func ParseID(text string) (raft.NodeID, error) {
 	number := strings.TrimPrefix(strings.ToUpper(strings.TrimSpace(text)), "S")
 	n, err := strconv.ParseUint(number, 10, 32)
 	if err != nil || n == 0 || n >= uint64(raft.FirstOutsider) {
@@ -125,9 +125,10 @@ type integerValue struct{ pflag.Value }
 var leadingZeros = regexp.MustCompile(`^([-+]?)0[0_]*([0-9][0-9_]*)$`)
 
 // Set implements pflag.Value.
-func (v integerValue) Set(text string) error { return v.Value.Set(normalizeInteger(text)) }
+func (v integerValue) Set(text string) error { return v.Value.Set(NormalizeInteger(text)) }
 
-func normalizeInteger(text string) string {
+// NormalizeInteger returns the text of an integer as pflag must see it.
+func NormalizeInteger(text string) string {
 	return leadingZeros.ReplaceAllString(strings.ToLower(strings.TrimSpace(text)), "$1$2")
 }
 
@@ -144,10 +145,10 @@ func (v durationValue) Set(text string) error {
 	return v.Value.Set(d.String())
 }
 
-// normalizeFlags makes the integer and duration flags of a command and all its subcommands ignore
+// Normalize makes the integer and duration flags of a command and all its subcommands ignore
 // surrounding spaces and letter case. Integers may have leading zeros, and durations also accept
 // days, as in 7d.
-func normalizeFlags(cmd *cobra.Command) {
+func Normalize(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		switch f.Value.Type() {
 		case "int", "int32", "int64", "uint", "uint32", "uint64":
@@ -160,13 +161,13 @@ func normalizeFlags(cmd *cobra.Command) {
 		}
 	})
 	for _, c := range cmd.Commands() {
-		normalizeFlags(c)
+		Normalize(c)
 	}
 }
 
-// parsePeers parses a list such as 1=host:port,2=host:port, tolerating spaces and a trailing comma.
+// ParsePeers parses a list such as 1=host:port,2=host:port, tolerating spaces and a trailing comma.
 // If allowEmpty is set, an entry may omit its address, as in "3=" for a server that was removed.
-func parsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, error) {
+func ParsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, error) {
 	peers, owner := map[raft.NodeID]string{}, map[string]raft.NodeID{}
 	text = strings.TrimSuffix(strings.TrimSpace(text), ",")
 	for part := range strings.SplitSeq(text, ",") {
@@ -191,7 +192,7 @@ func parsePeers(flag, text string, allowEmpty bool) (map[raft.NodeID]string, err
 		if allowEmpty && addr == "" {
 			continue
 		}
-		if err := server.CheckAddress(addr); err != nil {
+		if err := address.Check(addr); err != nil {
 			return nil, fmt.Errorf("%s: the address %q of server %d %w", flag, addr, n, err)
 		}
 		if other, twice := owner[strings.ToLower(addr)]; twice {

@@ -1,4 +1,4 @@
-package main
+package serve
 
 import (
 	"cmp"
@@ -14,38 +14,34 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
-	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
 	"github.com/raftarium/raftarium/store"
 )
 
 // config builds the server's configuration from the flags. It reports all invalid flags at once.
-func (o *serveOptions) config() (server.Config, error) {
+func (o *options) config() (server.Config, error) {
 	peers, joined, peersErr := o.servers()
 	cluster, err := o.clusterID()
-	errs := []error{peersErr, err, o.checkStore(), o.checkTLS(), o.timeouts.check(),
-		checkGrace(o.grace),
-		checkAllowed(o.allowHosts, o.allowOrigins),
-		checkRetain(o.machine, o.retainBytes, o.retainAge)}
+	errs := []error{peersErr, err, o.checkStore(), o.checkTLS(), o.timeouts.Check(),
+		cmdflag.CheckGrace(o.cfg.RotationGrace),
+		cmdflag.CheckAllowed(o.cfg.AllowHosts, o.cfg.AllowOrigins),
+		cmdflag.CheckRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge)}
 
-	c := server.Config{ID: raft.NodeID(o.id), Members: peers, Joined: joined, Cluster: cluster,
-		Raft:  o.timeouts.config(),
-		Store: o.store, Dir: o.data, New: o.new, Memory: o.memory, Machine: o.machine,
-		Groups: o.groups, LazyReplication: o.lazy,
-		RetainBytes: o.retainBytes, RetainAge: o.retainAge, AllowFaults: o.allowFaults,
-		AllowHosts: o.allowHosts, AllowOrigins: o.allowOrigins, Withhold: o.withhold,
-		Build: version(), Log: logger(o.logLevel), TLS: server.TLSFiles{Cert: o.files.Cert,
-			Key: o.files.Key, CA: o.files.CA, RequireCert: o.requireCert}}
-	c.Raft.LeaseReads, c.Raft.Preferred = o.leaseReads, o.preferred
-	c.Cut.To, c.MarkerDir = o.cut, o.settingsDir
-	c.AllowPlaintext = o.plaintext
+	c := o.cfg
+	c.Members, c.Joined, c.Cluster = peers, joined, cluster
+	c.Raft = o.timeouts.Config(c.Raft)
+	c.TLS.Cert, c.TLS.Key, c.TLS.CA = o.files.Cert, o.files.Key, o.files.CA
+	c.TokenOptional = !o.requireToken
+	c.Log = cmdflag.Logger(o.logLevel)
 
 	if peersErr == nil {
 		c.Listen, err = o.address(&c)
@@ -55,28 +51,27 @@ func (o *serveOptions) config() (server.Config, error) {
 	if c.Secret, err = o.secret(); err != nil {
 		errs = append(errs, exit.Invalid(err))
 	}
-	if o.tokenFile != "" {
-		if c.Token, err = remote.ReadSecret("--token-file", o.tokenFile); err != nil {
+	if o.cfg.TokenFile != "" {
+		if c.Token, err = cmdflag.ReadSecret("--token-file", o.cfg.TokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
 	} else if o.expectsToken {
 		errs = append(errs, exit.Usagef("--token-file is missing: --require-token needs a file "+
 			"with a token of 16 random characters or more"))
 	}
-	if o.readToken != "" {
-		if c.ReadToken, err = remote.ReadSecret("--read-token-file", o.readToken); err != nil {
+	if o.cfg.ReadTokenFile != "" {
+		if c.ReadToken, err = cmdflag.ReadSecret("--read-token-file",
+			o.cfg.ReadTokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
 	}
-	c.SecretFile, c.TokenFile, c.ReadTokenFile = o.secretFile, o.tokenFile, o.readToken
-	c.RotationGrace, c.TokenOptional = o.grace, !o.requireToken
 
 	return c, errors.Join(errs...)
 }
 
 // checkStore returns an error if the file store is selected without --data.
-func (o *serveOptions) checkStore() error {
-	if o.store != store.KindFile || o.data != "" {
+func (o *options) checkStore() error {
+	if o.cfg.Store != store.KindFile || o.cfg.Dir != "" {
 		return nil
 	}
 	return exit.Invalid(errors.New("--data is missing: name a directory for this server's data, " +
@@ -84,24 +79,24 @@ func (o *serveOptions) checkStore() error {
 }
 
 // checkTLS returns an error if the TLS flags are incomplete.
-func (o *serveOptions) checkTLS() error {
-	if err := remote.CheckKeyPair(&o.files); err != nil {
+func (o *options) checkTLS() error {
+	if err := cmdflag.CheckKeyPair(&o.files); err != nil {
 		return err
 	}
 	switch {
-	case o.files.Cert != "" && o.files.CA == "" && o.requireCert:
+	case o.files.Cert != "" && o.files.CA == "" && o.cfg.TLS.RequireCert:
 		return exit.Usagef("--tls-ca is missing: --tls-require-cert needs the certificate of the " +
 			"authority that signs those of the clients")
-	case o.files.Cert == "" && (o.files.CA != "" || o.requireCert):
+	case o.files.Cert == "" && (o.files.CA != "" || o.cfg.TLS.RequireCert):
 		return exit.Usagef("--tls-cert is missing: --tls-ca and --tls-require-cert need it")
 	}
 	return nil
 }
 
 // checkPlaintext returns an error if the server would use the network without TLS by an oversight.
-func (o *serveOptions) checkPlaintext(c *server.Config) error {
+func (o *options) checkPlaintext(c *server.Config) error {
 	// If only some of the TLS flags are set, checkTLS reports the missing ones.
-	if o.plaintext || o.files != (tlsconfig.Files{}) || c.Listen == "" {
+	if o.cfg.AllowPlaintext || o.files != (tlsconfig.Files{}) || c.Listen == "" {
 		return nil
 	}
 	addr := address.FirstOnNetwork(c.Listen, c.Members, c.Joined)
@@ -114,27 +109,27 @@ func (o *serveOptions) checkPlaintext(c *server.Config) error {
 		"add --allow-plaintext or set RAFTARIUM_ALLOW_PLAINTEXT=true", addr)
 }
 
-func (o *serveOptions) secret() (string, error) {
-	if o.secretFile == "" {
+func (o *options) secret() (string, error) {
+	if o.cfg.SecretFile == "" {
 		return "", errors.New("--secret-file is missing: write 16 random characters or more into " +
 			"a file, and give a copy to all servers of the cluster")
 	}
-	return remote.ReadSecret("--secret-file", o.secretFile)
+	return cmdflag.ReadSecret("--secret-file", o.cfg.SecretFile)
 }
 
 // servers parses --peers and --joined, and checks them against each other, --id and --preferred.
-func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err error) {
+func (o *options) servers() (peers, joined map[raft.NodeID]string, err error) {
 	if o.peers == "" {
 		return nil, nil, exit.Invalid(errors.New("--peers is missing: list the servers that the " +
 			"cluster started with, as 1=host:port,2=host:port"))
 	}
-	if peers, err = parsePeers("--peers", o.peers, true); err != nil {
+	if peers, err = cmdflag.ParsePeers("--peers", o.peers, true); err != nil {
 		return nil, nil, exit.Invalid(err)
 	}
 
 	joined = map[raft.NodeID]string{}
 	if o.joined != "" {
-		if joined, err = parsePeers("--joined", o.joined, false); err != nil {
+		if joined, err = cmdflag.ParsePeers("--joined", o.joined, false); err != nil {
 			return nil, nil, exit.Invalid(err)
 		}
 	}
@@ -145,7 +140,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 		}
 	}
 
-	if id := raft.NodeID(o.id); id == 0 {
+	if id := o.cfg.ID; id == 0 {
 		return nil, nil, exit.Invalid(errors.New("--id is missing: say which of the servers in " +
 			"--peers this one is"))
 	} else if peers[id] == "" && joined[id] == "" {
@@ -153,7 +148,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 			"an address; for a new server, set --joined %[1]d=HOST:PORT", id)
 	}
 
-	return peers, joined, o.preferred.check(func(id raft.NodeID) error {
+	return peers, joined, cmdflag.CheckPreferred(o.cfg.Raft.Preferred, func(id raft.NodeID) error {
 		if _, member := peers[id]; !member && joined[id] == "" {
 			return fmt.Errorf("%v is neither in --peers nor in --joined", id)
 		}
@@ -161,7 +156,7 @@ func (o *serveOptions) servers() (peers, joined map[raft.NodeID]string, err erro
 	})
 }
 
-func (o *serveOptions) clusterID() (uuid.UUID, error) {
+func (o *options) clusterID() (uuid.UUID, error) {
 	text := strings.TrimSpace(o.cluster)
 	if text == "" {
 		return uuid.Nil, exit.Invalid(errors.New("--cluster is missing: choose a UUID for the " +
@@ -177,16 +172,16 @@ func (o *serveOptions) clusterID() (uuid.UUID, error) {
 
 // address returns the listen address: --listen, or else this server's own peer address. An address
 // other than loopback requires --token-file; the address is returned with that error too.
-func (o *serveOptions) address(c *server.Config) (string, error) {
+func (o *options) address(c *server.Config) (string, error) {
 	own := cmp.Or(c.Members[c.ID], c.Joined[c.ID])
 	listen := own
-	if text := strings.TrimPrefix(strings.TrimSpace(o.listen), "*"); text != "" {
-		if err := server.CheckAddress(text); err != nil {
+	if text := strings.TrimPrefix(strings.TrimSpace(o.cfg.Listen), "*"); text != "" {
+		if err := address.Check(text); err != nil {
 			return "", exit.Usagef("--listen: the address %q %w", text, err)
 		}
 		listen = text
 	}
-	if guard := (&server.Guard{Bind: listen}); !guard.Loopback() && o.tokenFile == "" {
+	if guard := (&server.Guard{Bind: listen}); !guard.Loopback() && o.cfg.TokenFile == "" {
 		return listen, exit.Usagef("--token-file is missing: other machines can reach %s, so "+
 			"clients need a token", listen)
 	}
@@ -209,31 +204,31 @@ var serverFiles = []string{"LOCK", "meta.a", "meta.b", "reserve", "probe.tmp", "
 
 // checkData returns an error if the data directory belongs to a different server or cluster, was
 // created with other flags, or contains unrelated files.
-func (o *serveOptions) checkData(cfg *server.Config) error {
-	if there, _ := store.Holds(o.data, store.ReadOnly()); !there {
-		if _, err := os.Stat(filepath.Join(o.data, "cluster.json")); err == nil {
+func (o *options) checkData(cfg *server.Config) error {
+	if there, _ := logstore.Holds(o.cfg.Dir, logstore.ReadOnly()); !there {
+		if _, err := os.Stat(filepath.Join(o.cfg.Dir, "cluster.json")); err == nil {
 			return fmt.Errorf("--data %s: the directory belongs to a cluster of 'raftarium "+
-				"run'; use another one", o.data)
+				"run'; use another one", o.cfg.Dir)
 		}
-		if err := hints.Folder(o.data, o.owns); err != nil {
+		if err := hints.Folder(o.cfg.Dir, o.owns); err != nil {
 			return err
 		}
 	}
-	err := store.CheckOwner(o.data, store.Identity{Cluster: cfg.Cluster, Node: cfg.ID},
-		store.ReadOnly())
+	err := logstore.CheckOwner(o.cfg.Dir, store.Identity{Cluster: cfg.Cluster, Node: cfg.ID},
+		logstore.ReadOnly())
 	if err != nil {
 		return fmt.Errorf("--data %s: %w; check --id and --cluster, or, if the directory is a "+
-			"copy of another server's, move it aside", o.data, err)
+			"copy of another server's, move it aside", o.cfg.Dir, err)
 	}
-	return datadir.CheckFlags(o.data, slices.Sorted(maps.Keys(cfg.Members)), o.machine)
+	return datadir.CheckFlags(o.cfg.Dir, slices.Sorted(maps.Keys(cfg.Members)), o.cfg.Machine)
 }
 
 // owns reports whether a file name is expected in the data directory: either the server creates
 // that file, or it is one of the configured secret and token files.
-func (o *serveOptions) owns(name string) bool {
+func (o *options) owns(name string) bool {
 	return slices.Contains(serverFiles, name) || strings.HasPrefix(name, "aside-") ||
-		name == filepath.Base(o.secretFile) || name == filepath.Base(o.tokenFile) ||
-		name == filepath.Base(o.readToken)
+		name == filepath.Base(o.cfg.SecretFile) || name == filepath.Base(o.cfg.TokenFile) ||
+		name == filepath.Base(o.cfg.ReadTokenFile)
 }
 
 // gcPercent is the default GOGC for servers. Most of a server's heap is long-lived data with few

@@ -1,4 +1,4 @@
-package main
+package serve
 
 // 'raftarium serve' does not serve the web UI. This file contains the log line and the page at /
 // that direct users to 'raftarium attach' instead.
@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
@@ -46,7 +47,7 @@ func serveRoot(w http.ResponseWriter, r *http.Request) {
 }
 
 // logAttachCommand logs the 'raftarium attach' command to run on this machine to view the cluster.
-func (o *serveOptions) logAttachCommand(cfg *server.Config) {
+func (o *options) logAttachCommand(cfg *server.Config) {
 	target := cmp.Or(cfg.Members[cfg.ID], cfg.Joined[cfg.ID])
 	if o.files.Cert != "" {
 		target = "https://" + target
@@ -57,14 +58,14 @@ func (o *serveOptions) logAttachCommand(cfg *server.Config) {
 			args = append(args, flag, value)
 		}
 	}
-	add("--token-file", o.tokenFile)
+	add("--token-file", o.cfg.TokenFile)
 	add("--tls-ca", o.files.CA)
-	if o.requireCert {
+	if o.cfg.TLS.RequireCert {
 		add("--tls-cert", o.files.Cert)
 		add("--tls-key", o.files.Key)
 	}
 	add("--listen", "127.0.0.1:0")
 	cfg.Log.Info("to open the web UI, run this command; with the token and --allow-control, "+
 		"the web UI can also act on the cluster", "node", cfg.ID.String(),
-		"command", commandLine(args...))
+		"command", console.CommandLine(args...))
 }

@@ -38,9 +38,9 @@ func (h *Handler) readControl(ctx context.Context, conn *websocket.Conn,
 	return ctx
 }
 
-// setMode applies a control message from the subscriber: wire.StreamLive, wire.StreamCalm or
-// wire.StreamAll. StreamCalm means that no browser is watching, so routine events may be delayed by
-// up to idleFlushInterval.
+// setMode applies a control message from the subscriber: framing.StreamLive, framing.StreamCalm or
+// framing.StreamAll. StreamCalm means that no browser is watching, so routine events may be delayed
+// by up to idleFlushInterval.
 func (s *Subscriber) setMode(text string) {
 	s.mu.Lock()
 	s.noViewers, s.sampler.disabled = text == framing.StreamCalm, text == framing.StreamAll

@@ -45,13 +45,13 @@ type Handler struct {
 // ServeHTTP upgrades the request to a websocket, and streams the node's events on it. The client
 // receives, in this order:
 //
-//  1. A wire.Header, which describes the node and its cluster.
+//  1. A framing.Header, which describes the node and its cluster.
 //  2. The history of important events, if the request asks for it with wire.HeaderPast.
 //  3. All events since startup, if the node started recently.
 //  4. The node's full current state (a trace.KeyFrame).
 //  5. Each new event as it occurs.
 //
-// Items 3 to 5 are encoded by a wire.StreamEncoder. Revisions of item 2 follow as text messages.
+// Items 3 to 5 are encoded by a framing.StreamEncoder. Revisions of item 2 follow as text messages.
 func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set(framing.HeaderCalm, "1")
 	conn, done := h.Sockets.Accept(w, r, 1<<10, wsconn.ForStream())

@@ -52,7 +52,8 @@ func ReadJSON(r *http.Request, what string, v any) ([]byte, error) {
 	return b, nil
 }
 
-// Transfer implements server.ClientProtocol.
+// Transfer transfers leadership, and waits until the given server is the leader. If the ID is 0,
+// the leader chooses the most suitable follower.
 func (s *Service) Transfer(ctx context.Context, to raft.NodeID) (Place, error) {
 	// The core accepts a transfer to the leader at once, even if that leader has been replaced
 	// without knowing it. Wait until a read barrier confirms the leadership, or until it ends.

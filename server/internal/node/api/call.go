@@ -46,7 +46,7 @@ func (s *Service) callTracked(r *http.Request, body []byte) ([]byte, error) {
 	return s.Call(ctx, name, body)
 }
 
-// Call implements server.ClientProtocol.
+// Call invokes a handler that was registered with Server.Handle.
 func (s *Service) Call(ctx context.Context, name string, body []byte) (out []byte, err error) {
 	h := s.Handlers[name]
 	if h == nil {

@@ -78,7 +78,8 @@ func (s *Service) serveChange(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// Change implements server.ClientProtocol.
+// Change proposes a membership change, and waits until every Raft group has committed it. If that
+// takes longer than Raft.CatchUp, the outcome is unknown, and the call may be repeated.
 func (s *Service) Change(ctx context.Context, change raft.Change) (Place, error) {
 	return s.change(ctx, &change, s.catchUpTime())
 }

@@ -67,7 +67,7 @@ func (s *Service) serveWrite(w http.ResponseWriter, r *http.Request, a *loop.Req
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)
-	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+	respond.WriteJSON(w, http.StatusOK, wire.Written{Index: place.Index, Term: place.Term})
 }
 
 // commit validates an encoded command and proposes it, forwarding it to the leader if necessary. It

@@ -7,6 +7,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/node/loop"
 	"github.com/raftarium/raftarium/server/internal/protocol/respond"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // checkExpiring validates a request that uses a TTL feature, and accepts any other request. It
@@ -42,7 +43,7 @@ func (s *Service) serveRenew(w http.ResponseWriter, r *http.Request, cmd *machin
 		return
 	}
 	respond.SetIndexHeaders(w, place.Index, place.Term)
-	respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+	respond.WriteJSON(w, http.StatusOK, wire.Written{Index: place.Index, Term: place.Term})
 }
 
 // renew commits a TTL renewal. It returns an error if the renewal had no effect.

@@ -75,7 +75,7 @@ func (s *Service) servePlain(w http.ResponseWriter, r *http.Request, cmd machine
 		if cmd.Op == machine.OpGet {
 			respond.WriteBody(w, []byte(res.Value))
 		} else {
-			respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term})
+			respond.WriteJSON(w, http.StatusOK, wire.Written{Index: place.Index, Term: place.Term})
 		}
 		return nil
 	})
@@ -87,7 +87,8 @@ func noKey(at Place, key string) error {
 		Text: "there is no key " + respond.Quote(key)}
 }
 
-// Do implements server.ClientProtocol.
+// Do executes a key-value command. Reads are linearizable: this server obtains a read index from
+// the leader, and responds after it has applied that index.
 func (s *Service) Do(ctx context.Context, cmd machine.Command) (Place, machine.Result, error) {
 	return s.do(ctx, cmd, nil)
 }
@@ -151,14 +152,6 @@ func conflict(seq uint64, why string) *respond.Problem {
 			"made a later one; whether it was applied before is unknown", seq)
 	}
 	return p
-}
-
-// Written is the JSON response to a successful write.
-type Written struct {
-	Index raft.Index `json:"index"`
-	Term  raft.Term  `json:"term"`
-	// Pos is the byte offset of the data in the ledger. It is set only for appends.
-	Pos *uint64 `json:"pos,omitempty,string"`
 }
 
 // kvCommand converts a request for /v1/kv/KEY into a command without its value, and the condition

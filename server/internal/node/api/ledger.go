@@ -17,9 +17,9 @@ import (
 	"github.com/raftarium/raftarium/store"
 )
 
-// Entry implements server.ClientProtocol. Committed entries never change, so any server that has
-// the entry returns it immediately. Reporting that an entry does not exist requires a read index
-// from the leader.
+// Entry reads the body of a committed ledger entry. Committed entries never change, so any server
+// that has the entry returns it immediately. Reporting that an entry does not exist requires a read
+// index from the leader.
 func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error) {
 	var e raft.Entry
 	what := "index " + strconv.FormatUint(uint64(i), 10)
@@ -40,7 +40,9 @@ func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error
 	return at, e.Data, err
 }
 
-// Bytes implements server.ClientProtocol. Like Entry, it contacts the leader only if the data is
+// Bytes reads up to size bytes of the committed ledger entries, from the byte position pos. It
+// returns the place of the first byte, which is after pos if a membership change is there.
+// Like Entry, it contacts the leader only if the data is
 // not committed on this server yet.
 func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error) {
 	var data []byte
@@ -147,7 +149,7 @@ func (s *Service) serveBytes(w http.ResponseWriter, r *http.Request) {
 	})
 }
 
-// Append implements server.ClientProtocol.
+// Append appends a body to the ledger.
 func (s *Service) Append(ctx context.Context, body []byte) (Place, error) {
 	if err := s.requireMachine("ledger"); err != nil {
 		return Place{}, err
@@ -193,7 +195,7 @@ func (s *Service) serveAppend(w http.ResponseWriter, r *http.Request) {
 		}
 		respond.SetIndexHeaders(w, place.Index, place.Term)
 		w.Header().Set(wire.HeaderPos, strconv.FormatUint(place.Pos, 10))
-		respond.WriteJSON(w, http.StatusOK, Written{Index: place.Index, Term: place.Term,
+		respond.WriteJSON(w, http.StatusOK, wire.Written{Index: place.Index, Term: place.Term,
 			Pos: &place.Pos})
 		return nil
 	})

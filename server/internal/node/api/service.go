@@ -26,14 +26,12 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Service handles the API requests for one Raft group. Its exported fields must be set before the
-// first request.
-type Service struct {
-	Group string // group name; empty for the first group
-	Node  *loop.Node
-	Book  *address.Book // addresses of the peers, and the features that they support
-	Meter *metrics.Meter
-	Guard *authz.Guard
+// Shared has the settings and objects that are the same in all groups of a server. An additional
+// group gets a copy of the whole struct, so it cannot miss a new field.
+type Shared struct {
+	Book      *address.Book // addresses of the peers, and the features that they support
+	Guard     *authz.Guard
+	Callbacks *callbacks.Set // the running handlers
 
 	Timeout     time.Duration // request timeout
 	StreamTime  time.Duration // write timeout for streaming responses
@@ -41,12 +39,20 @@ type Service struct {
 	MaxBytes    int64         // memory budget for request bodies
 	AllowFaults bool
 	Build       string // the program's version
+}
+
+// Service handles the API requests for one Raft group. Its exported fields must be set before the
+// first request.
+type Service struct {
+	Group string // group name; empty for the first group
+	Node  *loop.Node
+	Meter *metrics.Meter
+	Shared
 
 	// Handlers serve /v1/call/NAME.
-	Handlers  map[string]func(ctx context.Context, body []byte) ([]byte, error)
-	Mounted   []Mount
-	Callbacks *callbacks.Set // the running handlers; shared by all groups
-	Groups    Groups         // nil in an additional group
+	Handlers map[string]func(ctx context.Context, body []byte) ([]byte, error)
+	Mounted  []Mount
+	Groups   Groups // nil in an additional group
 	// Annotate is describe.Describer.Annotate for a custom machine. It must be nil if values are
 	// withheld.
 	Annotate func([]framing.StreamItem)

@@ -19,7 +19,7 @@ import (
 	"github.com/raftarium/raftarium/server/wire"
 )
 
-// Metadata implements server.ClientProtocol.
+// Metadata returns this server's view of the cluster's members and leader.
 func (s *Service) Metadata() wire.Metadata {
 	st := s.Node.Status()
 	m := wire.Metadata{ID: s.Node.Raft.ID, Cluster: s.Node.Peers.Self.Cluster.String(),

@@ -10,10 +10,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
-	"github.com/raftarium/raftarium/store"
 )
 
 // today is 365 days after indexEpoch, and todayIndex is its index.
@@ -112,7 +112,7 @@ func restoreBumped(t *testing.T, b []byte) map[string]*memorySink {
 
 	groups := map[string]*memorySink{}
 	for _, p := range plan.Parts {
-		saved, err := store.OpenSaved(catalog.Dir(dir, p.Name), store.ReadOnly())
+		saved, err := logstore.OpenSaved(catalog.Dir(dir, p.Name), logstore.ReadOnly())
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/store"
@@ -18,10 +19,10 @@ import (
 // CheckDir returns an error unless dir is missing, is empty, or has only the files of an unfinished
 // restore.
 func CheckDir(dir string) error {
-	if _, is := unfinished.Find(store.ReadOnly(), dir); is {
+	if _, is := unfinished.Find(logstore.ReadOnly(), dir); is {
 		return hints.Folder(dir, unfinished.Owns)
 	}
-	if id, _, err := store.ReadIdentity(dir, store.ReadOnly()); err == nil {
+	if id, _, err := logstore.ReadIdentity(dir, logstore.ReadOnly()); err == nil {
 		return fmt.Errorf("--data %s: the directory already holds the data of %v; use an empty "+
 			"or a new one", dir, id)
 	}

@@ -10,6 +10,7 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
@@ -88,7 +89,7 @@ func (r *interruptible) finished(what string, disk *crashfs.FS) bool {
 		}
 
 		// Earlier releases know no record. They may start only on complete data, or on none.
-		if _, _, err := store.ReadIdentity(dir, disk); err == nil {
+		if _, _, err := logstore.ReadIdentity(dir, disk); err == nil {
 			r.checkComplete(what, disk, dir)
 		}
 	}
@@ -105,7 +106,7 @@ func (r *interruptible) finished(what string, disk *crashfs.FS) bool {
 func (r *interruptible) checkComplete(what string, disk *crashfs.FS, dir string) {
 	r.t.Helper()
 	for name, last := range map[string]raft.Index{"first": todayIndex + 2, "orders": todayIndex, "log": 12} {
-		in, err := store.Inspect(catalog.Dir(dir, name), disk)
+		in, err := logstore.Inspect(catalog.Dir(dir, name), disk)
 		if err != nil || in.Damage != nil || in.Report.Doubtful || in.Report.Spoilt || in.Last.Index != last {
 			r.t.Fatalf("%s: the group %s in %s is %+v, %v", what, name, dir, in, err)
 		}
@@ -251,7 +252,7 @@ func TestARestoreToAFullDiskLeavesNothing(t *testing.T) {
 func TestADirectoryThatAServerHasUsedIsNotUnfinished(t *testing.T) {
 	r := newInterruptible(t)
 	disk, second := r.killedAtCommit(0), r.dirs[1]
-	id, _, err := store.ReadIdentity(second, disk)
+	id, _, err := logstore.ReadIdentity(second, disk)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -304,7 +305,7 @@ func TestARepeatKeepsTheFilesOfOthers(t *testing.T) {
 		}
 
 		err := r.plan.Restore(t.Context(), targetOf(dir))
-		isRefused := unfinished.Check(store.ReadOnly(), dir) != nil
+		isRefused := unfinished.Check(logstore.ReadOnly(), dir) != nil
 		if !strings.Contains(fmt.Sprint(err), says) || isRefused != (err != nil) ||
 			string(readFile(t, filepath.Join(dir, foreign))) != "mine" {
 			t.Errorf("%s: the repeat returns %v; the directory is refused: %v", foreign, err, isRefused)
@@ -329,7 +330,7 @@ func TestARepeatDoesNotDisturbARunningRestore(t *testing.T) {
 	}
 
 	for _, dir := range r.dirs {
-		in, err := store.Inspect(dir, store.ReadOnly())
+		in, err := logstore.Inspect(dir, logstore.ReadOnly())
 		if err != nil || in.Identity.Cluster != running.Cluster || in.Last.Index != todayIndex+2 ||
 			in.Report.Copied {
 			t.Errorf("%s is %+v, %v", dir, in, err)

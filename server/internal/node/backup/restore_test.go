@@ -15,6 +15,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
@@ -128,7 +129,7 @@ func TestAllGroupsAreRestored(t *testing.T) {
 	}
 	got := map[string]*memorySink{}
 	for name, want := range groups {
-		saved, err := store.OpenSaved(catalog.Dir(target.Dirs[0], name), store.ReadOnly())
+		saved, err := logstore.OpenSaved(catalog.Dir(target.Dirs[0], name), logstore.ReadOnly())
 		if err != nil {
 			t.Fatal(err)
 		}

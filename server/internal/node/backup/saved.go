@@ -4,15 +4,15 @@ import (
 	"errors"
 	"io"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 // Saved returns a Source for the data in a stopped server's store: its newest snapshot and all
 // later log entries. Entries that are not known to be committed are included, because any of them
 // may have been acknowledged. group and machine are the names of the Raft group and its state
 // machine.
-func Saved(from *store.Saved, group, machine string) (Source, error) {
+func Saved(from *logstore.Saved, group, machine string) (Source, error) {
 	im, err := from.Image()
 	if err != nil {
 		return nil, err
@@ -47,7 +47,7 @@ func Saved(from *store.Saved, group, machine string) (Source, error) {
 }
 
 // sendSnapshot sends a stored snapshot to a sink in chunks of BlockSize.
-func sendSnapshot(from *store.Saved, ref raft.SnapshotRef, to Sink) (err error) {
+func sendSnapshot(from *logstore.Saved, ref raft.SnapshotRef, to Sink) (err error) {
 	r, err := from.OpenSnapshot(ref)
 	if err != nil {
 		return err

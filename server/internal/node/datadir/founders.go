@@ -8,11 +8,12 @@ import (
 	"path/filepath"
 	"syscall"
 
+	"github.com/raftarium/raftarium/internal/logstore"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/inuse"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/internal/protocol/mismatch"
@@ -25,7 +26,7 @@ const maxFoundingBytes = 64 << 10
 // ReadFounders reads the initial configuration from a data directory, or from the directory of an
 // additional Raft group. It returns the zero value if none is recorded.
 func ReadFounders(dir string) (founders.File, error) {
-	f, err := founders.Read(store.ReadOnly(), dir, "")
+	f, err := founders.Read(logstore.ReadOnly(), dir, "")
 	if (err == nil && !f.HasMachine) || errors.Is(err, syscall.ENOTDIR) {
 		if Root(dir) != dir {
 			return groupFounders(dir)
@@ -65,7 +66,7 @@ func GroupDirs(dir string) (all []string) {
 		return nil // the server has only the first group
 	}
 	for _, f := range files {
-		if f.IsDir() && server.CheckGroup(f.Name()) == nil {
+		if f.IsDir() && catalog.CheckName(f.Name()) == nil {
 			all = append(all, filepath.Join(dir, catalog.Folder, f.Name()))
 		}
 	}
@@ -88,7 +89,7 @@ func Root(dir string) string {
 // groupFounders reads the initial configuration of the additional Raft group that is stored in dir.
 func groupFounders(dir string) (f founders.File, err error) {
 	path := filepath.Clean(dir) + ".json"
-	text, err := server.ReadText(path, maxFoundingBytes)
+	text, err := boundedfile.ReadText(path, maxFoundingBytes)
 	var began catalog.Founding
 	if err == nil {
 		err = json.Unmarshal(text, &began)

@@ -13,12 +13,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/server/internal/node/backup"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
-	"github.com/raftarium/raftarium/store"
 )
 
 // The values of Report.Verdict.
@@ -87,9 +87,9 @@ func Verify(dir string) (*Report, error) {
 	if d := in.Damage; d != nil {
 		v.Verdict = Damaged
 		v.Damage = append(v.Damage, Damage{d.File, d.Offset, d.Found})
-		// The function Inspect reports only one damaged place. store.Walk continues after damage as
-		// long as complete batches follow, so it can find further damage.
-		err = store.Walk(dir, store.ReadOnly(), func(it *store.Item) error {
+		// The function Inspect reports only one damaged place. logstore.Walk continues after damage
+		// as long as complete batches follow, so it can find further damage.
+		err = logstore.Walk(dir, logstore.ReadOnly(), func(it *logstore.Item) error {
 			if it.Kind == raft.EntryConfig {
 				config = raft.Packed(it.Data)
 			}
@@ -111,7 +111,7 @@ func Verify(dir string) (*Report, error) {
 
 // Inspect reads the metadata of a store. If dir is something else, such as a backup or the parent
 // of data directories, the error says so.
-func Inspect(dir string) (*store.Inspection, error) {
+func Inspect(dir string) (*logstore.Inspection, error) {
 	info, err := os.Stat(dir)
 	if err != nil {
 		return nil, fmt.Errorf("opening the data directory: %w", err)
@@ -122,22 +122,22 @@ func Inspect(dir string) (*store.Inspection, error) {
 	if !info.IsDir() {
 		return nil, fmt.Errorf("%s is a file, not a data directory", dir)
 	}
-	if err := unfinished.Check(store.ReadOnly(), dir); err != nil {
+	if err := unfinished.Check(logstore.ReadOnly(), dir); err != nil {
 		return nil, exit.Error{Status: exit.Violation, Err: err}
 	}
-	if metafile.HasCustomStore(store.ReadOnly(), dir) {
+	if metafile.HasCustomStore(logstore.ReadOnly(), dir) {
 		return nil, fmt.Errorf("%s has only the identity of a server whose data is in a custom "+
 			"store; this command needs the file store", dir)
 	}
 
-	in, err := store.Inspect(dir, store.ReadOnly())
-	if !errors.Is(err, store.ErrNoStore) {
+	in, err := logstore.Inspect(dir, logstore.ReadOnly())
+	if !errors.Is(err, logstore.ErrNoStore) {
 		return in, err
 	}
 
 	below, _ := filepath.Glob(filepath.Join(dir, "*", "meta.a")) // the pattern is valid
 	if len(below) == 0 {
-		return nil, fmt.Errorf("%s %w", dir, store.ErrNoStore)
+		return nil, fmt.Errorf("%s %w", dir, logstore.ErrNoStore)
 	}
 	for i := range below {
 		below[i] = filepath.Dir(below[i])
@@ -179,7 +179,7 @@ func (v *Report) IsUsed() bool {
 		return true
 	}
 	used := false
-	err := store.Walk(v.Directory, store.ReadOnly(), func(it *store.Item) error {
+	err := logstore.Walk(v.Directory, logstore.ReadOnly(), func(it *logstore.Item) error {
 		used = used || it.Vote != 0 || it.What == "entry" || it.What == "damage"
 		return nil
 	})

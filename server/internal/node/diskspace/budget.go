@@ -4,8 +4,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 // Budget makes all decisions about the disk space of one server. It does no I/O and reads no clock,
@@ -79,8 +79,8 @@ func (s *Sizes) MayLeave(bytes int64) bool { return bytes >= s.Reserve-s.snapsho
 type Account struct {
 	budget *Budget
 	State
-	files   store.Usage // in the last sample
-	minFree int64       // the least free space since its last snapshot ended
+	files   logstore.Usage // in the last sample
+	minFree int64          // the least free space since its last snapshot ended
 
 	local, incoming int64 // the claims for the group's own snapshot, and for its leader's
 	// unsampled has the claims that the last sample may not show, and recent the same for the

@@ -4,8 +4,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 const mib = 1 << 20
@@ -16,11 +16,11 @@ func keys(data int64) State {
 
 // planned returns the only account of a budget, and its order after the disk has been in the given
 // state for some time. The disk's size is in MiB.
-func planned(disk int64, state State, files store.Usage, lasting time.Duration) (*Account, Order) {
+func planned(disk int64, state State, files logstore.Usage, lasting time.Duration) (*Account, Order) {
 	b := NewBudget(mib)
 	a := b.NewAccount()
 	a.Report(state)
-	s := Sample{At: time.Unix(1, 0), Size: disk * mib, Files: map[*Account]store.Usage{a: files},
+	s := Sample{At: time.Unix(1, 0), Size: disk * mib, Files: map[*Account]logstore.Usage{a: files},
 		Free: disk*mib - b.Reserve - files.Obsolete - files.Covered - files.Uncovered - files.Partial}
 	b.Plan(&s)
 	s.At = s.At.Add(lasting)
@@ -33,23 +33,23 @@ func TestPlansAndClaims(t *testing.T) {
 	for name, test := range map[string]struct {
 		disk   int64
 		state  State
-		files  store.Usage
+		files  logstore.Usage
 		want   Order
 		grants bool
 	}{
-		"the fallback stays":           {200, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
-		"space is low":                 {160, keys(40), store.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
-		"a follower needs files":       {140, sending, store.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
-		"an early snapshot":            {140, keys(40), store.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
-		"overwrites wait":              {100, keys(40), store.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
-		"the segment is open":          {100, keys(40), store.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
-		"new keys fill it":             {100, keys(46), store.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
-		"no snapshot fits":             {100, keys(20), store.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
-		"the reserve is used":          {100, keys(20), store.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
-		"nothing can delete":           {100, custom, store.Usage{Covered: 50 * mib}, Order{Level: AcceptsNone}, false},
-		"a ledger needs no headroom":   {100, State{Ledger: true}, store.Usage{Uncovered: 92*mib - 1}, Order{}, true},
-		"a ledger waits for retention": {100, State{Ledger: true, Expired: 20 * mib}, store.Usage{Uncovered: 85 * mib}, Order{}, false},
-		"a ledger is full":             {100, State{Ledger: true}, store.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
+		"the fallback stays":           {200, keys(40), logstore.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{}, true},
+		"space is low":                 {160, keys(40), logstore.Usage{Obsolete: 80 * mib, Covered: 40 * mib}, Order{Evict: true}, true},
+		"a follower needs files":       {140, sending, logstore.Usage{Obsolete: 40 * mib, Covered: 60 * mib}, Order{}, true},
+		"an early snapshot":            {140, keys(40), logstore.Usage{Covered: 60 * mib}, Order{Snapshot: true}, true},
+		"overwrites wait":              {100, keys(40), logstore.Usage{Covered: 46 * mib}, Order{Snapshot: true}, false},
+		"the segment is open":          {100, keys(40), logstore.Usage{Covered: 40 * mib, Uncovered: 6 * mib, Unsealed: 6 * mib}, Order{Rotate: true}, false},
+		"new keys fill it":             {100, keys(46), logstore.Usage{Covered: 46 * mib}, Order{Level: AcceptsDeletes}, false},
+		"no snapshot fits":             {100, keys(20), logstore.Usage{Covered: 90 * mib}, Order{Level: AcceptsDeletes}, false},
+		"the reserve is used":          {100, keys(20), logstore.Usage{Covered: 95 * mib}, Order{Level: AcceptsNone}, false},
+		"nothing can delete":           {100, custom, logstore.Usage{Covered: 50 * mib}, Order{Level: AcceptsNone}, false},
+		"a ledger needs no headroom":   {100, State{Ledger: true}, logstore.Usage{Uncovered: 92*mib - 1}, Order{}, true},
+		"a ledger waits for retention": {100, State{Ledger: true, Expired: 20 * mib}, logstore.Usage{Uncovered: 85 * mib}, Order{}, false},
+		"a ledger is full":             {100, State{Ledger: true}, logstore.Usage{Uncovered: 92 * mib}, Order{Level: AcceptsNone}, false},
 	} {
 		a, order := planned(test.disk, test.state, test.files, time.Second)
 		if grants := a.ClaimLog(mib, raft.ClaimProposal); order != test.want || grants != test.grants {
@@ -59,14 +59,14 @@ func TestPlansAndClaims(t *testing.T) {
 }
 
 func TestTheFallbackStaysDuringASnapshot(t *testing.T) {
-	files := store.Usage{Obsolete: 60 * mib, Covered: 60 * mib, Partial: 30 * mib}
+	files := logstore.Usage{Obsolete: 60 * mib, Covered: 60 * mib, Partial: 30 * mib}
 	if _, order := planned(200, keys(40), files, time.Second); order.Evict {
 		t.Errorf("got %+v", order)
 	}
 }
 
 func TestTheFirstSnapshotOfACustomMachineLeavesLittleForTheLog(t *testing.T) {
-	a, _ := planned(140, State{MaxSnapshot: 16 * mib}, store.Usage{Covered: 16 * mib}, 0)
+	a, _ := planned(140, State{MaxSnapshot: 16 * mib}, logstore.Usage{Covered: 16 * mib}, 0)
 	claimed, granted := a.ClaimLocalSnapshot(), 0
 	for a.ClaimLog(mib, raft.ClaimProposal) {
 		granted++
@@ -82,10 +82,10 @@ func TestTheFirstSnapshotOfACustomMachineAlsoClaimsWhatOtherGroupsReclaim(t *tes
 	custom.Report(State{MaxSnapshot: 16 * mib})
 	other.Report(keys(0))
 	s := Sample{At: time.Unix(1, 0), Free: 116 * mib,
-		Files: map[*Account]store.Usage{custom: {Covered: 16 * mib}, other: {Covered: 16 * mib}}}
+		Files: map[*Account]logstore.Usage{custom: {Covered: 16 * mib}, other: {Covered: 16 * mib}}}
 	b.Plan(&s)
 	claimed, renews := custom.ClaimLocalSnapshot(), other.ClaimLog(100, raft.ClaimDelete)
-	s.Free, s.Files[other] = 132*mib, store.Usage{}
+	s.Free, s.Files[other] = 132*mib, logstore.Usage{}
 	b.Plan(&s)
 	granted := 0
 	for custom.ClaimLog(mib, raft.ClaimProposal) {
@@ -97,9 +97,9 @@ func TestTheFirstSnapshotOfACustomMachineAlsoClaimsWhatOtherGroupsReclaim(t *tes
 }
 
 func TestAnotherProgramDoesNotMakeTheLogUseTheHeadroom(t *testing.T) {
-	files := store.Usage{Covered: 30 * mib}
+	files := logstore.Usage{Covered: 30 * mib}
 	a, _ := planned(100, State{MinSnapshot: 30 * mib, MaxSnapshot: 30 * mib}, files, 0)
-	a.budget.Plan(&Sample{At: time.Unix(2, 0), Free: 20 * mib, Files: map[*Account]store.Usage{a: files}})
+	a.budget.Plan(&Sample{At: time.Unix(2, 0), Free: 20 * mib, Files: map[*Account]logstore.Usage{a: files}})
 	if a.ClaimLog(mib, raft.ClaimProposal) {
 		t.Error("the claim was granted")
 	}
@@ -108,13 +108,13 @@ func TestAnotherProgramDoesNotMakeTheLogUseTheHeadroom(t *testing.T) {
 func TestAWaitingOfferEvictsTheFallback(t *testing.T) {
 	state := keys(10)
 	state.Offered = 48 * mib
-	if _, order := planned(100, state, store.Usage{Obsolete: 10 * mib, Covered: 10 * mib}, 0); !order.Evict {
+	if _, order := planned(100, state, logstore.Usage{Obsolete: 10 * mib, Covered: 10 * mib}, 0); !order.Evict {
 		t.Errorf("got %+v", order)
 	}
 }
 
 func TestABriefShortageIsNotAFullDisk(t *testing.T) {
-	if _, order := planned(100, keys(46), store.Usage{Covered: 46 * mib}, patience/2); order.Level != AcceptsAll {
+	if _, order := planned(100, keys(46), logstore.Usage{Covered: 46 * mib}, patience/2); order.Level != AcceptsAll {
 		t.Errorf("the level is %d", order.Level)
 	}
 }
@@ -123,9 +123,9 @@ func TestABriefShortageIsNotAFullDisk(t *testing.T) {
 // counted as neither free nor reclaimable.
 func TestOneLowSampleDelaysDeletesButDoesNotRefuseThem(t *testing.T) {
 	const correct, low = 46 * mib, 4 * mib
-	files := store.Usage{Covered: 46 * mib}
+	files := logstore.Usage{Covered: 46 * mib}
 	a, _ := planned(100, keys(46), files, time.Second)
-	s := Sample{At: a.budget.now, UsesReserve: true, Files: map[*Account]store.Usage{a: files}}
+	s := Sample{At: a.budget.now, UsesReserve: true, Files: map[*Account]logstore.Usage{a: files}}
 	for i, step := range []struct {
 		free   int64
 		want   Level
@@ -156,7 +156,7 @@ func TestAFollowerThatCanNeitherAppendNorReclaimIsFull(t *testing.T) {
 		a := b.NewAccount()
 		a.Report(keys(0))
 		s := Sample{At: time.Unix(1, 0), Free: 5 * mib / 2, UsesReserve: true,
-			Files: map[*Account]store.Usage{a: {Uncovered: 27 * mib}}}
+			Files: map[*Account]logstore.Usage{a: {Uncovered: 27 * mib}}}
 		level := b.Plan(&s).Orders[a].Level
 		for i := range 10 {
 			// A full follower rejects entries, and does not try to claim space for them.
@@ -181,7 +181,7 @@ func TestAFollowerThatCanStillBorrowSpaceIsNotFull(t *testing.T) {
 	a := b.NewAccount()
 	a.Report(keys(0))
 	s := Sample{At: time.Unix(1, 0), Free: 5 * mib, UsesReserve: true,
-		Files: map[*Account]store.Usage{a: {Uncovered: 27 * mib}}}
+		Files: map[*Account]logstore.Usage{a: {Uncovered: 27 * mib}}}
 	b.Plan(&s)
 	for i := range 10 {
 		if a.ClaimLog(mib, raft.ClaimAppend) {
@@ -199,7 +199,7 @@ func TestAFollowerThatCanStillBorrowSpaceIsNotFull(t *testing.T) {
 
 func TestALeadersSnapshotMustLeaveHeadroom(t *testing.T) {
 	for size, want := range map[uint64]bool{46: true, 60: false} {
-		a, _ := planned(100, keys(10), store.Usage{Covered: 10 * mib}, 0)
+		a, _ := planned(100, keys(10), logstore.Usage{Covered: 10 * mib}, 0)
 		if got := a.ClaimIncomingSnapshot(size * mib); got != want || a.refusesOffer() == want {
 			t.Errorf("%d MiB: granted %v, refused %v", size, got, a.refusesOffer())
 		}
@@ -216,7 +216,7 @@ func TestASnapshotInProgressKeepsItsIndex(t *testing.T) {
 }
 
 func TestSmallWritesRequestASampleOnlyAfterEachStep(t *testing.T) {
-	a, _ := planned(1000, keys(1), store.Usage{Covered: mib}, 0)
+	a, _ := planned(1000, keys(1), logstore.Usage{Covered: mib}, 0)
 	claims := 0
 	for len(a.budget.Outdated) == 0 && a.ClaimLog(1024, raft.ClaimProposal) {
 		claims++
@@ -227,12 +227,12 @@ func TestSmallWritesRequestASampleOnlyAfterEachStep(t *testing.T) {
 }
 
 func TestARenewalDoesNotHideTheWriteThatIsWaiting(t *testing.T) {
-	files := store.Usage{Covered: 46 * mib}
+	files := logstore.Usage{Covered: 46 * mib}
 	a, _ := planned(100, keys(40), files, 0)
 	if a.ClaimLog(mib, raft.ClaimProposal) || !a.ClaimLog(100, raft.ClaimDelete) || !a.Waiting() {
 		t.Fatal("want the write to wait, and the renewal to be granted")
 	}
-	s := Sample{At: time.Unix(2, 0), Free: 46 * mib, Files: map[*Account]store.Usage{a: files}}
+	s := Sample{At: time.Unix(2, 0), Free: 46 * mib, Files: map[*Account]logstore.Usage{a: files}}
 	for _, want := range []bool{false, true} {
 		if got := a.budget.Plan(&s).WritesWait; got != want {
 			t.Errorf("WritesWait is %v, want %v", got, want)
@@ -242,7 +242,7 @@ func TestARenewalDoesNotHideTheWriteThatIsWaiting(t *testing.T) {
 }
 
 func TestEntriesBeforeARenewalLeaveSpaceForTheNextSnapshot(t *testing.T) {
-	a, _ := planned(100, keys(40), store.Usage{Covered: 46 * mib}, 0)
+	a, _ := planned(100, keys(40), logstore.Usage{Covered: 46 * mib}, 0)
 	granted := 0
 	for a.ClaimLog(mib, raft.ClaimDelete) {
 		granted++

@@ -5,8 +5,8 @@ package diskspace
 import (
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/store"
 )
 
 // Level says which commands a group accepts.
@@ -24,7 +24,7 @@ type Sample struct {
 	At          time.Time
 	Size, Free  int64 // of the file system, in bytes
 	UsesReserve bool  // the reserve has been released, so Free includes what is left of it
-	Files       map[*Account]store.Usage
+	Files       map[*Account]logstore.Usage
 }
 
 // Order is what one group has to do after a sample.

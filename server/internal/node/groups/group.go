@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/internal/explain/history"
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -107,7 +108,7 @@ func (g *group) openStore(ctx context.Context) (store.Store, error) {
 				g.boot, err = awaitNextSecond(ctx, n.Clock)
 			}
 		}
-		return store.NewMemoryOf(g.cfg.Memory), err
+		return logstore.NewMemoryOf(g.cfg.Memory), err
 	}
 	if g.cfg.CustomStore != nil {
 		return g.openCustomStore(ctx)
@@ -122,7 +123,7 @@ func (g *group) openStore(ctx context.Context) (store.Store, error) {
 // openFileStore implements openStore for the store in the data directory.
 func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 	n, first := &g.cfg.Node, g.name == wire.FirstGroup
-	f, err := store.OpenFileWith(n.Dir, store.Identity{Cluster: g.cfg.Cluster, Node: n.Raft.ID},
+	f, err := logstore.OpenFileWith(n.Dir, store.Identity{Cluster: g.cfg.Cluster, Node: n.Raft.ID},
 		n.FS, g.fileOptions())
 	if err != nil {
 		return nil, err
@@ -146,9 +147,9 @@ func (g *group) openFileStore(ctx context.Context) (*store.File, error) {
 }
 
 // fileOptions returns the settings with which the group's store shares the server's disk.
-func (g *group) fileOptions() store.FileOptions {
+func (g *group) fileOptions() logstore.FileOptions {
 	n := &g.cfg.Node
-	opt := store.FileOptions{Free: g.cfg.free, MayLeave: n.Budget.MayLeave,
+	opt := logstore.FileOptions{Free: g.cfg.free, MayLeave: n.Budget.MayLeave,
 		SegmentSize: n.Budget.SegmentSize(n.RetainBytes), Ahead: n.Budget.Step / 4,
 		Now:        func() time.Time { return time.UnixMicro(int64(n.Clock())) },
 		AwaitSpace: func() bool { return g.node != nil && g.node.AwaitSpace() }}

@@ -145,10 +145,7 @@ func (s *Set) openGroup(ctx context.Context, name string, f *catalog.Founding) (
 	read := metrics.Config{Group: name, Status: func() raft.Status { return g.node.Status() },
 		Lag: func() map[raft.NodeID]raft.Index { return g.node.Lag() }}
 	first, transport := s.first.api, s.first.node.Peers
-	g.api = &api.Service{Group: name, Book: first.Book, Meter: metrics.New(&read),
-		Guard: first.Guard, Timeout: first.Timeout, StreamTime: first.StreamTime,
-		MaxWaiting: first.MaxWaiting, MaxBytes: first.MaxBytes, AllowFaults: first.AllowFaults,
-		Build: first.Build, Callbacks: first.Callbacks}
+	g.api = &api.Service{Group: name, Meter: metrics.New(&read), Shared: first.Shared}
 	for _, m := range first.Mounted {
 		if h, ok := m.Handler.(interface {
 			OfGroup(name string) http.Handler

@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"
 	"github.com/raftarium/raftarium/store"
@@ -105,7 +106,7 @@ func (m *diskMonitor) sample(nodes []*Node) *diskspace.Sample {
 	}
 	m.first.restoreReserve()
 	s := &diskspace.Sample{At: time.Now(), Size: unlimited, Free: unlimited,
-		Files: map[*diskspace.Account]store.Usage{}}
+		Files: map[*diskspace.Account]logstore.Usage{}}
 	measure := func() {
 		if size, free, err := m.first.Space(); err == nil {
 			s.Size, s.Free = int64(size), min(s.Free, int64(free))

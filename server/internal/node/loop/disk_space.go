@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/logstore/logwatch"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
@@ -28,7 +29,7 @@ type reserver interface {
 type fileStore interface {
 	reserver
 	Left() int64
-	Usage(applied raft.Index) store.Usage
+	Usage(applied raft.Index) logstore.Usage
 	Rotate() error
 	Evict() error
 }
@@ -78,8 +79,8 @@ func (n *Node) initSpace(cfg *raft.Config) {
 	}
 	s.reserver, _ = n.Store.(reserver)
 	s.files, _ = n.Store.(fileStore)
-	if !n.CustomStore {
-		s.watch = logwatch.Start(n.Store)
+	if file, ok := n.Store.(*store.File); ok && !n.CustomStore {
+		s.watch = file.WatchDeletion()
 	}
 	_, s.canDelete = n.Machine.(machine.Freer)
 	if s.canDelete {
@@ -157,7 +158,7 @@ func (n *Node) carryOut(order diskspace.Order) {
 	})
 }
 
-// AwaitSpace implements store.FileOptions.AwaitSpace. No write can pass the one that is stuck in
+// AwaitSpace implements logstore.FileOptions.AwaitSpace. No write can pass the one that is stuck in
 // the store, so the node counts as full until a second after the last failed attempt, even if the
 // budget expects to reclaim space.
 func (n *Node) AwaitSpace() bool {

@@ -3,6 +3,7 @@ package loop
 import (
 	"bytes"
 
+	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/machine"
 )
 
@@ -69,7 +70,7 @@ func hasBuiltInSnapshot(m machine.StateMachine, name string) (ok bool) {
 	if err != nil {
 		return false
 	}
-	if write, release := machine.TakeStream(m); write != nil {
+	if write, release := host.TakeStream(m); write != nil {
 		if release != nil {
 			defer release()
 		}

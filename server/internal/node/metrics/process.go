@@ -8,9 +8,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/server/internal/node/diskspace"
 	"github.com/raftarium/raftarium/server/internal/node/logqueue"
-	"github.com/raftarium/raftarium/store"
 )
 
 // exposeUsage registers the standard Go and process collectors, gauges for request body memory and
@@ -49,7 +49,7 @@ func (s *serialized) Collect(out chan<- prometheus.Metric) {
 // buildInfo returns a gauge whose labels describe this build. Its value is always 1.
 func buildInfo(r *Config) prometheus.Collector {
 	labels := prometheus.Labels{"version": r.Build, "go_version": runtime.Version(),
-		"store_format": strconv.Itoa(store.Format), "peer_protocol": strconv.Itoa(r.Peers)}
+		"store_format": strconv.Itoa(logstore.Format), "peer_protocol": strconv.Itoa(r.Peers)}
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{Namespace: namespace, Name: "build_info",
 		Help:        "The version of the program, in the labels; the value is always 1.",
 		ConstLabels: labels}, func() float64 { return 1 })

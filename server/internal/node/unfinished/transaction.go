@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/store"
 )
@@ -80,12 +81,12 @@ func (d *directory) createRecord() error {
 
 // checkUnused returns an error if the directory has a store that must be kept. It sets d.record.
 func (d *directory) checkUnused() error {
-	_, _, err := store.ReadIdentity(d.path, d.fs)
+	_, _, err := logstore.ReadIdentity(d.path, d.fs)
 	record, isUnfinished := Find(d.fs, d.path)
 	d.record = record
 
 	switch {
-	case isUnfinished, errors.Is(err, store.ErrNoStore):
+	case isUnfinished, errors.Is(err, logstore.ErrNoStore):
 		return nil
 	case err != nil:
 		return fmt.Errorf("checking that %s is empty: %w", d.path, err)
@@ -124,10 +125,10 @@ func (t *Transaction) Begin(cluster uuid.UUID, groups []string) error {
 // mark durably replaces the directory's identity with that of an unfinished restore. If the
 // directory is already marked, it needs no free disk space.
 func (d *directory) mark() (err error) {
-	if _, _, err = store.ReadIdentity(d.path, d.fs); errors.Is(err, store.ErrUnfinished) {
+	if _, _, err = logstore.ReadIdentity(d.path, d.fs); errors.Is(err, logstore.ErrUnfinished) {
 		err = d.fs.SyncDir(d.path) // the process that wrote it may have been killed before this
 	} else {
-		err = metafile.Replace(d.fs, d.file(identityName), store.UnfinishedIdentity())
+		err = metafile.Replace(d.fs, d.file(identityName), logstore.UnfinishedIdentity())
 	}
 	if err != nil {
 		return fmt.Errorf("writing %s: %w", d.file(identityName), err)
@@ -190,7 +191,7 @@ func (t *Transaction) RollBack() (err error) {
 
 	// Commit may have replaced some of the marks. They must be back before any data is removed.
 	for _, d := range t.dirs {
-		if _, _, err := store.ReadIdentity(d.path, t.FS); errors.Is(err, store.ErrNoStore) {
+		if _, _, err := logstore.ReadIdentity(d.path, t.FS); errors.Is(err, logstore.ErrNoStore) {
 			continue // there is no data, and the disk may be too full for a mark
 		}
 		if err := d.mark(); err != nil {

@@ -26,6 +26,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/server/internal/metafile"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/store"
@@ -65,15 +66,15 @@ func Check(fsys store.FS, dir string) error {
 // refusal returns the error of Check.
 func refusal(fsys store.FS, dir string, r Record) error {
 	err := fmt.Errorf("%s %w, and cannot be used: unless that 'raftarium restore' is still "+
-		"running, repeat it with the same directories", dir, store.ErrUnfinished)
+		"running, repeat it with the same directories", dir, logstore.ErrUnfinished)
 
 	// If dir already has its real identity, the restore was killed during or after Commit. Only the
 	// identity in the restore's first directory shows whether it finished.
-	if _, _, ownErr := store.ReadIdentity(dir, fsys); ownErr != nil {
+	if _, _, ownErr := logstore.ReadIdentity(dir, fsys); ownErr != nil {
 		return err
 	}
-	_, _, firstErr := store.ReadIdentity(r.First, fsys)
-	if errors.Is(firstErr, store.ErrUnfinished) {
+	_, _, firstErr := logstore.ReadIdentity(r.First, fsys)
+	if errors.Is(firstErr, logstore.ErrUnfinished) {
 		return err
 	}
 	return fmt.Errorf("%w. If the directories were moved, and 'raftarium doctor' accepts the one "+
@@ -84,7 +85,7 @@ func refusal(fsys store.FS, dir string, r Record) error {
 // Find reports whether a data directory belongs to a restore that has not finished. The record is
 // zero if that restore has written no data.
 func Find(fsys store.FS, dir string) (r Record, found bool) {
-	_, boot, err := store.ReadIdentity(dir, fsys)
+	_, boot, err := logstore.ReadIdentity(dir, fsys)
 	names, _ := fsys.List(dir)
 	hasRecord := slices.Contains(names, FileName)
 	if hasRecord {
@@ -92,9 +93,9 @@ func Find(fsys store.FS, dir string) (r Record, found bool) {
 	}
 
 	switch {
-	case errors.Is(err, store.ErrUnfinished):
+	case errors.Is(err, logstore.ErrUnfinished):
 		return r, true
-	case errors.Is(err, store.ErrNoStore):
+	case errors.Is(err, logstore.ErrNoStore):
 		return r, hasRecord
 	case err != nil || r.First == "":
 		return r, false
@@ -104,7 +105,7 @@ func Find(fsys store.FS, dir string) (r Record, found bool) {
 		return r, false
 	}
 
-	first, _, err := store.ReadIdentity(r.First, fsys)
+	first, _, err := logstore.ReadIdentity(r.First, fsys)
 	return r, err != nil || first.Cluster != r.Cluster
 }
 

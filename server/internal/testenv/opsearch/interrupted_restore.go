@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
@@ -58,9 +59,9 @@ func writeRestore(disk store.FS) error {
 	}
 
 	for _, name := range restoredGroups {
-		f, err := store.OpenFileWith(unfinished.StoreDir(restoredDir, name),
+		f, err := logstore.OpenFileWith(unfinished.StoreDir(restoredDir, name),
 			store.Identity{Cluster: catalog.ID(cluster, name), Node: 1}, disk,
-			store.FileOptions{Ahead: -1})
+			logstore.FileOptions{Ahead: -1})
 		if err != nil {
 			return err
 		}
@@ -74,7 +75,7 @@ func writeRestore(disk store.FS) error {
 // checkRestored checks that a directory on which a server starts has all groups.
 func (c *cluster) checkRestored(disk store.FS) {
 	for _, name := range restoredGroups {
-		in, err := store.Inspect(catalog.Dir(restoredDir, name), disk)
+		in, err := logstore.Inspect(catalog.Dir(restoredDir, name), disk)
 		if err != nil || in.Report.Segments == 0 {
 			c.fail("safe", "a server starts on a restore that lacks the group %s: %v", name, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"syscall"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/testenv/crashfs"
 	"github.com/raftarium/raftarium/raft"
@@ -154,7 +155,7 @@ func (c *cluster) checkInterrupted(dirs []string) (finished bool) {
 		_, err := server.New(server.Config{ID: 1, Members: map[raft.NodeID]string{1: address(1)},
 			Cluster: c.id, Secret: "known to all members", Token: token, Dir: dir,
 			Store: pick(c.random, store.KindFile, store.KindMemory)})
-		if !errors.Is(err, store.ErrUnfinished) {
+		if !errors.Is(err, logstore.ErrUnfinished) {
 			c.failf(safe, "a server does not refuse an unfinished restore: %v", err)
 		}
 	}

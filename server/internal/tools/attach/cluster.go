@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/host"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd"
 )
 

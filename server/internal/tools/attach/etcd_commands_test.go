@@ -8,7 +8,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 )
 
 func TestTheOperatorChangesTheClusterAndEachChangeIsReported(t *testing.T) {

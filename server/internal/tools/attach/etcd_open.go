@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/etcd"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/probe"
 )

@@ -10,7 +10,8 @@ import (
 // beginHistory announces a new history in the terminal and the UI, and discards the model of the
 // old one. why is the evidence. The caller then adds the members.
 func (c *Cluster) beginHistory(why string) {
-	text, _ := eventtext.Sentence(&trace.Event{Body: trace.NewHistory{Why: why}}, nil, eventtext.Voice{})
+	text, _ := eventtext.Sentence(&trace.Event{Body: trace.NewHistory{Why: why}}, nil,
+		eventtext.Voice{})
 	c.printf("%s", text)
 	c.hub.Found(c.model.flushHistory(timestamp(time.Now()), nil)...)
 	c.hub.BeginHistory(why)

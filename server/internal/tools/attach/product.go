@@ -14,7 +14,7 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/consul"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/probe"
 	"github.com/raftarium/raftarium/server/internal/tools/attach/rqlite"

@@ -2,7 +2,8 @@ package attach
 
 // This file distinguishes members that this program cannot reach from members that the cluster
 // reports as failed. An unreachable member is only marked "not visible from here", and package
-// world draws no conclusion about the cluster's health from that. See internal/traces/world/visibility.go.
+// world draws no conclusion about the cluster's health from that. See
+// internal/traces/world/visibility.go.
 
 import (
 	"cmp"

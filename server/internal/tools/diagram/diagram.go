@@ -1,7 +1,7 @@
 // Package diagram draws a time range of a recording as a sequence diagram, for 'raftarium export'.
 //
-// It is not a format of package internal/runs/export, because the web UI's kit would then link the diagram's
-// code a second time.
+// It is not a format of package internal/runs/export, because the web UI's kit would then link the
+// diagram's code a second time.
 package diagram
 
 import (

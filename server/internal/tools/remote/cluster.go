@@ -5,17 +5,18 @@ package remote
 
 import (
 	"context"
-	"fmt"
 	"sync"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/internal/system/exit"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 // Cluster is an administrator's connection to a running cluster. Set its fields before the first
@@ -55,38 +56,28 @@ func (c *Cluster) newPool() (*endpoint.Pool, error) {
 
 	opt := endpoint.Options{Cluster: c.UUID, AllGroups: c.AllGroups, TokenFile: c.TokenFile}
 	if c.TokenFile != "" {
-		if opt.Token, err = ReadSecret("--token-file", c.TokenFile); err != nil {
+		if opt.Token, err = cmdflag.ReadSecret("--token-file", c.TokenFile); err != nil {
 			return nil, exit.Invalid(err)
 		}
 	}
 
-	if c.Group != "" && c.Group != server.FirstGroup {
-		if err := server.CheckGroup(c.Group); err != nil {
+	if c.Group != "" && c.Group != wire.FirstGroup {
+		if err := catalog.CheckName(c.Group); err != nil {
 			return nil, exit.Usagef("--group: %w", err)
 		}
 		opt.Group = c.Group
 	}
 
 	if secure || c.TLS != (tlsconfig.Files{}) {
-		if err := CheckKeyPair(&c.TLS); err != nil {
+		if err := cmdflag.CheckKeyPair(&c.TLS); err != nil {
 			return nil, err
 		}
 		if opt.TLS, err = c.TLS.Client(); err != nil {
-			return nil, TLSFlagError(err)
+			return nil, cmdflag.TLSFlagError(err)
 		}
 	}
 
 	return endpoint.New(addresses, opt), nil
-}
-
-// ReadSecret reads a file that contains a secret or a token. Errors are prefixed with the name of
-// the flag.
-func ReadSecret(flag, path string) (string, error) {
-	secret, err := server.ReadSecret(path)
-	if err != nil {
-		return "", fmt.Errorf("%s: %w", flag, err)
-	}
-	return secret, nil
 }
 
 // Identity returns the UUID that the command is pinned to, or "" before the first response.

@@ -8,7 +8,6 @@ import (
 	"net/http"
 	"strings"
 
-	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 )
@@ -17,28 +16,6 @@ import (
 func (c *Cluster) UsesTLS() bool {
 	p, err := c.Pool()
 	return err == nil && p.Options().TLS != nil
-}
-
-// TLSFlagError converts a *tlsconfig.FileError into a usage error that names the file's flag. Other
-// errors are returned unchanged.
-func TLSFlagError(err error) error {
-	if file, ok := errors.AsType[*tlsconfig.FileError](err); ok {
-		return exit.Usagef("--tls-%s %s: %w", file.Part, file.Path, file.Err)
-	}
-	return err
-}
-
-// CheckKeyPair returns a usage error if only one of --tls-cert and --tls-key is set.
-func CheckKeyPair(f *tlsconfig.Files) error {
-	switch {
-	case f.Cert != "" && f.Key == "":
-		return exit.Usagef("--tls-key is missing: name the file with the private key of "+
-			"--tls-cert %s", f.Cert)
-	case f.Key != "" && f.Cert == "":
-		return exit.Usagef("--tls-cert is missing: name the file with the certificate for "+
-			"--tls-key %s", f.Key)
-	}
-	return nil
 }
 
 // These errors describe a mismatch between the TLS settings of the command and of the server.

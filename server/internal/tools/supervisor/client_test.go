@@ -12,7 +12,7 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/client"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 )
 

@@ -12,10 +12,10 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/rundir"
-	"github.com/raftarium/raftarium/store"
 )
 
 // cluster is what a data directory says of the cluster in it.
@@ -159,7 +159,7 @@ func (c *cluster) countable() bool {
 
 // keepSecret reads a secret from a file, or makes one. Only the owner may read the file.
 func keepSecret(path string) (string, error) {
-	s, err := server.ReadSecret(path)
+	s, err := credential.ReadSecret(path)
 	switch {
 	case err == nil:
 		if err := os.Chmod(path, 0o600); err != nil {
@@ -172,7 +172,7 @@ func keepSecret(path string) (string, error) {
 	var raw [32]byte
 	_, _ = rand.Read(raw[:]) // never fails, as its documentation says
 	s = hex.EncodeToString(raw[:])
-	return s, store.WriteWhole(path, []byte(s+"\n"), 0o600)
+	return s, logstore.WriteWhole(path, []byte(s+"\n"), 0o600)
 }
 
 func (c *cluster) path(name string) string { return filepath.Join(c.dir, name) }

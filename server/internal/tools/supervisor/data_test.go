@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/raftarium/raftarium/store"
+	"github.com/raftarium/raftarium/internal/logstore"
 )
 
 // TestANodeWithoutItsDataIsNoVoter holds that a node whose folder is missing or empty is not let in
@@ -76,7 +76,7 @@ func TestAnInterruptedFirstStartIsFinished(t *testing.T) {
 		t.Errorf("it goes on with %+v", c)
 	}
 	for _, id := range c.ids() {
-		if there, err := store.Holds(c.path(id.String()), store.ReadOnly()); !there || err != nil {
+		if there, err := logstore.Holds(c.path(id.String()), logstore.ReadOnly()); !there || err != nil {
 			t.Errorf("the store of %v is there: %v, %v", id, there, err)
 		}
 	}

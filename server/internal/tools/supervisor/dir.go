@@ -6,9 +6,9 @@ import (
 	"path/filepath"
 	"regexp"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
-	"github.com/raftarium/raftarium/store"
 )
 
 // ownFiles matches the names of the files that the supervisor creates in its data directory.
@@ -22,11 +22,11 @@ func checkRestoreFinished(dir string) error {
 		if !ownFiles.MatchString(e.Name()) {
 			continue
 		}
-		if err := unfinished.Check(store.ReadOnly(), filepath.Join(dir, e.Name())); err != nil {
+		if err := unfinished.Check(logstore.ReadOnly(), filepath.Join(dir, e.Name())); err != nil {
 			return err
 		}
 	}
-	return unfinished.Check(store.ReadOnly(), dir)
+	return unfinished.Check(logstore.ReadOnly(), dir)
 }
 
 // checkDir returns an error if dir contains unrelated files instead of a local Raftarium cluster.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
 	"github.com/raftarium/raftarium/server/internal/node/api"
 	"github.com/raftarium/raftarium/server/internal/protocol/respond"
 	"github.com/raftarium/raftarium/server/wire"
@@ -21,11 +21,11 @@ import (
 
 // The bounds of a client's request: how long it may take to come in, and how long a node may take
 // to answer it. A connection to a node that nobody uses is closed after idleTime: the node does so
-// after server.IdleTime, and a write that met that end would have an unknown outcome.
+// after connlimit.IdleTime, and a write that met that end would have an unknown outcome.
 const (
 	readTime   = 30 * time.Second
 	answerTime = 8 * time.Second
-	idleTime   = server.IdleTime / 2
+	idleTime   = connlimit.IdleTime / 2
 )
 
 // The paths of answers that take as long as they take: the ledger as it grows, and a backup.

@@ -13,8 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
-	"github.com/raftarium/raftarium/server/hub"
+	"github.com/raftarium/raftarium/server/internal/auth/connlimit"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/node/peers"
 )
 
@@ -93,9 +93,9 @@ func TestIdleConnectionsToNodesEndBeforeTheNodesEndThem(t *testing.T) {
 		"the supervisor": peers.NewForwarder(nil, nil).Transport,
 	} {
 		idle := transport.(*http.Transport).IdleConnTimeout
-		if idle <= 0 || idle > server.IdleTime/2 {
+		if idle <= 0 || idle > connlimit.IdleTime/2 {
 			t.Errorf("for %s they are kept for %v, and nodes keep them for %v", name, idle,
-				server.IdleTime)
+				connlimit.IdleTime)
 		}
 	}
 }

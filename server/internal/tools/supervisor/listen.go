@@ -7,7 +7,7 @@ import (
 	"net/netip"
 
 	"github.com/raftarium/raftarium/internal/system/hints"
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/tools/web/pagelinks"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
@@ -48,10 +48,10 @@ func (f *front) externalHost(r *http.Request) string {
 // normalizeHosts validates and normalizes AllowHosts and AllowOrigins. If Listen contains a host
 // name other than localhost, that name is added to AllowHosts.
 func (c *Config) normalizeHosts() (err error) {
-	if c.AllowHosts, err = server.HostNames(c.AllowHosts); err != nil {
+	if c.AllowHosts, err = authz.HostNames(c.AllowHosts); err != nil {
 		return fmt.Errorf("--allow-host: %w", err)
 	}
-	if c.AllowOrigins, err = server.PageOrigins(c.AllowOrigins); err != nil {
+	if c.AllowOrigins, err = authz.PageOrigins(c.AllowOrigins); err != nil {
 		return fmt.Errorf("--allow-origin: %w", err)
 	}
 	host, _, err := net.SplitHostPort(c.Listen)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/fileowner"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/store"
@@ -24,7 +25,7 @@ import (
 // If any node has run, createStores only checks that no store is missing.
 func (c *cluster) createStores() error {
 	for _, id := range c.ids() {
-		in, err := store.Inspect(c.path(id.String()), store.ReadOnly())
+		in, err := logstore.Inspect(c.path(id.String()), logstore.ReadOnly())
 		if err == nil && in.Boot > 0 {
 			return c.checkStoresExist()
 		}
@@ -74,7 +75,7 @@ func (c *cluster) createStore(id raft.NodeID) error {
 func (c *cluster) checkStoresExist() error {
 	var lost []raft.NodeID
 	for _, id := range c.ids() {
-		exists, err := store.Holds(c.path(id.String()), store.ReadOnly())
+		exists, err := logstore.Holds(c.path(id.String()), logstore.ReadOnly())
 		if err != nil {
 			return fmt.Errorf("looking for the data of %v: %w", id, err)
 		}
@@ -103,7 +104,7 @@ func (c *cluster) checkStoresExist() error {
 func checkNoStores(dir string, ids []raft.NodeID) error {
 	for _, id := range ids {
 		path := filepath.Join(dir, id.String())
-		exists, err := store.Holds(path, store.ReadOnly())
+		exists, err := logstore.Holds(path, logstore.ReadOnly())
 		if err != nil {
 			return fmt.Errorf("looking for data in %s: %w", path, err)
 		}

@@ -20,18 +20,18 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/text/downcause"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
+	"github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/node/peers"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/rundir"
 	"github.com/raftarium/raftarium/server/wire"
-	"github.com/raftarium/raftarium/store"
 )
 
 // tellTime bounds how long the end of a node is waited for to take its place in the order.
@@ -291,7 +291,7 @@ func (s *Supervisor) watch(p *process, cmd *exec.Cmd, pipe io.Closer, gone chan 
 // hasData reports whether a node that has run still has its data. Without it, it has lost its vote
 // and its log, and never comes back as the same voter.
 func (s *Supervisor) hasData(id raft.NodeID) bool {
-	there, err := store.Holds(s.cluster.path(id.String()), store.ReadOnly())
+	there, err := logstore.Holds(s.cluster.path(id.String()), logstore.ReadOnly())
 	return there || err != nil // what cannot be read is explained by the node
 }
 

@@ -1,5 +1,5 @@
-// Package swarmrun implements "raftarium swarm". It runs the seeds of package internal/runs/swarm on a
-// pool of workers, and saves each failure as a minimized scenario.
+// Package swarmrun implements "raftarium swarm". It runs the seeds of package internal/runs/swarm
+// on a pool of workers, and saves each failure as a minimized scenario.
 package swarmrun
 
 import (

@@ -20,12 +20,12 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/hints"
 	"github.com/raftarium/raftarium/internal/system/inuse"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/certnames"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
-	"github.com/raftarium/raftarium/store"
 )
 
 // The names of the folders and files that Create makes.
@@ -127,7 +127,8 @@ func (p *Plan) fill() error {
 // writeFiles writes durable files that only their owner can read.
 func writeFiles(folder string, contents map[string]string) error {
 	for name, text := range contents {
-		if err := store.WriteWhole(filepath.Join(folder, name), []byte(text), 0o600); err != nil {
+		if err := logstore.WriteWhole(filepath.Join(folder, name), []byte(text),
+			0o600); err != nil {
 			return err
 		}
 	}

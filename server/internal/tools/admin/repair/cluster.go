@@ -15,12 +15,13 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/backup"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/internal/testhook"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/rundir"
 	"github.com/raftarium/raftarium/store"
@@ -65,7 +66,7 @@ func holdsLocalCluster(data, firstDir string) bool {
 	if _, err := os.Stat(filepath.Join(data, "cluster.json")); err != nil {
 		return false
 	}
-	record, isUnfinished := unfinished.Find(store.ReadOnly(), firstDir)
+	record, isUnfinished := unfinished.Find(logstore.ReadOnly(), firstDir)
 	return !isUnfinished || !rundir.BelongsTo(data, record.Cluster)
 }
 
@@ -151,8 +152,8 @@ func ConfirmMove(out io.Writer, v *datadir.Report) error {
 	if err != nil {
 		return err
 	}
-	f, err := store.OpenFileWith(v.Directory, store.Identity{Cluster: cluster, Node: v.Node},
-		store.OS(), store.FileOptions{Moved: true})
+	f, err := logstore.OpenFileWith(v.Directory, store.Identity{Cluster: cluster, Node: v.Node},
+		store.OS(), logstore.FileOptions{Moved: true})
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 )
 
 // The data directory records no addresses, so no member can be probed. Each member then counts as

@@ -12,16 +12,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/logstore"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/cluster/survey"
 	"github.com/raftarium/raftarium/server/internal/node/backup"
+	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/testhook"
-	"github.com/raftarium/raftarium/server/internal/tools/admin/datadir"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
+	"github.com/raftarium/raftarium/server/wire"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -31,7 +32,7 @@ type Survivor struct {
 	Running         []raft.NodeID     // other members of the old cluster that are still reachable
 	Inputs          []*backup.Checked // one for each Raft group, ready for backup.NewPlan
 	Inventory       []string          // the additional groups that are known to have had data
-	stores          []*store.Saved
+	stores          []*logstore.Saved
 }
 
 // OpenSurvivor opens and verifies all stores in a server's data directory, read-only. It fails if
@@ -94,13 +95,13 @@ func (s *Survivor) openGroup(dir string) error {
 			"once with this version, and stop it again", dir, s.Node)
 	}
 
-	group := server.FirstGroup
+	group := wire.FirstGroup
 	if dir != s.Directory {
 		group = filepath.Base(dir)
 	}
 	s.Inventory = append(s.Inventory, began.Groups...)
 
-	saved, err := store.OpenSaved(dir, store.ReadOnly())
+	saved, err := logstore.OpenSaved(dir, logstore.ReadOnly())
 	if err != nil {
 		return err
 	}
@@ -148,7 +149,7 @@ const dialTimeout = 3 * time.Second
 // recorded address is assumed to be running unless it is listed in lost.
 func checkQuorumLost(ctx context.Context, v *datadir.Report,
 	lost []raft.NodeID) (running []raft.NodeID, err error) {
-	known, err := address.ReadSaved(store.ReadOnly(), datadir.Root(v.Directory))
+	known, err := address.ReadSaved(logstore.ReadOnly(), datadir.Root(v.Directory))
 	if err != nil {
 		return nil, err
 	}

@@ -10,18 +10,19 @@
 //
 // For real etcd clusters:
 //
-//	this package             the client
-//	./etcdctl                parses etcdctl's flags and ETCDCTL_* variables
-//	./tap                    a proxy for peer traffic that decodes Raft messages and cuts links
-//	./runner                 starts and controls local etcd processes
-//	server/internal/tools/attach/etcd_*.go  polls a cluster and converts its state to events for the web UI
+//	this package                 the client
+//	./etcdctl                    parses etcdctl's flags and ETCDCTL_* variables
+//	./inference                  infers what is wrong from polls and metrics
+//	./tap                        a proxy that decodes Raft messages and cuts links
+//	../etcd_*.go                 polls a cluster and converts its state to events for the web UI
+//	../../supervisor/etcdrunner  starts and controls local etcd processes
 //
 // For etcd's Raft library, go.etcd.io/raft. Each of these is a separate module, so that the root
 // module does not depend on the library:
 //
-//	server/adapter/etcdraft  shows a user's program that is built on the library
-//	internal/runs/etcdengine       runs the library in the simulator and compares it with package raft
-//	wasm/etcd                the WebAssembly program that runs that simulation in the browser
+//	server/adapter/etcdraft   shows a user's program that is built on the library
+//	internal/runs/etcdengine  runs the library in the simulator and compares it with package raft
+//	wasm/etcd                 the WebAssembly program that runs that simulation in the browser
 //
 // scripts/bench-live benchmarks Raftarium against real etcd servers.
 package etcd

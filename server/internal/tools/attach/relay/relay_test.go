@@ -27,6 +27,7 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
+	merging "github.com/raftarium/raftarium/server/internal/hub"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
 )
 
@@ -221,7 +222,7 @@ func TestAViewerDecidesWhetherPeriodicKeyFramesRepeatEntries(t *testing.T) {
 
 func TestCommandsAreNotForwarded(t *testing.T) {
 	t.Parallel()
-	events := hub.New(hub.Config{May: func(hub.Visitor) string { return "" },
+	events := merging.New(merging.Config{May: func(merging.Visitor) string { return "" },
 		Act: func(context.Context, trace.Command) error {
 			t.Error("a command has reached the cluster")
 			return nil

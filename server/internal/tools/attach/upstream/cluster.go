@@ -28,8 +28,8 @@ import (
 	"github.com/raftarium/raftarium/internal/text/humanize"
 	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
+	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 )
 
@@ -161,7 +161,7 @@ func newPool(urls []string, opt endpoint.Options) (*endpoint.Pool, error) {
 
 // groupPool returns a new pool for an additional Raft group of the cluster.
 func (c *Cluster) groupPool(group string) (*endpoint.Pool, error) {
-	if err := server.CheckGroup(group); err != nil {
+	if err := catalog.CheckName(group); err != nil {
 		return nil, err
 	}
 	cluster, err := endpoint.ParseCluster(c.pool.Cluster())

@@ -17,7 +17,6 @@ import (
 	"github.com/raftarium/raftarium/internal/traces/framing"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
-	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/authz"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/internal/events/viewerconn"
@@ -25,6 +24,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/tools/control"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
 	"github.com/raftarium/raftarium/server/internal/transport/wsconn"
+	"github.com/raftarium/raftarium/server/wire"
 )
 
 const (
@@ -74,7 +74,7 @@ func (c *Cluster) Serve(w http.ResponseWriter, req *http.Request, group string) 
 	}
 	defer c.running.Done()
 	pool := c.pool
-	if group == server.FirstGroup {
+	if group == wire.FirstGroup {
 		group = ""
 	}
 	if group != "" {

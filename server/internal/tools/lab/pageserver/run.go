@@ -101,7 +101,8 @@ func awaitHello(c *connection) (frame []byte, token string, ok bool) {
 
 // pump runs a session until ctx is cancelled or the page sends a malformed frame. The session
 // itself reports a malformed frame to the page. The tasks run between the session's turns.
-func pump(ctx context.Context, session *framing.Session, frames <-chan []byte, tasks <-chan func()) {
+func pump(ctx context.Context, session *framing.Session, frames <-chan []byte,
+	tasks <-chan func()) {
 	poll := time.NewTicker(pollInterval)
 	defer poll.Stop()
 	immediately := make(chan time.Time)
@@ -149,7 +150,7 @@ type limitedSource struct {
 
 var _ trace.Forker = (*limitedSource)(nil)
 
-// Unwrap lets a wire.Session find the source's other interfaces.
+// Unwrap lets a framing.Session find the source's other interfaces.
 func (l *limitedSource) Unwrap() trace.Source { return l.Source }
 
 // Next implements trace.Source.

@@ -2,7 +2,7 @@
 // page's static files, two websockets, and two requests for the source view:
 //
 //	GET  /v1/lab                sends each new Show as JSON; receives "again" to rerun
-//	GET  /v1/lab/runs/ID        streams the events of that Show's run, as frames of package wire
+//	GET  /v1/lab/runs/ID        streams the events of that Show's run (package framing)
 //	POST /v1/lab/runs/ID/file   returns a source file
 //	POST /v1/lab/runs/ID/lines  answers a query of package linelog
 //

@@ -1,6 +1,6 @@
-// Package etcdrunner runs a cluster of real etcd processes on this machine, for 'raftarium run --engine
-// etcd'. The members talk to each other through relays, which let the web UI show every Raft
-// message and cut links. Package attach observes the cluster and serves the UI.
+// Package etcdrunner runs a cluster of real etcd processes on this machine, for 'raftarium run
+// --engine etcd'. The members talk to each other through relays, which let the web UI show every
+// Raft message and cut links. Package attach observes the cluster and serves the UI.
 package etcdrunner
 
 import (

@@ -11,7 +11,8 @@ import (
 	"os"
 	"path/filepath"
 
-	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/internal/logstore"
+	"github.com/raftarium/raftarium/internal/system/boundedfile"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -40,7 +41,7 @@ func Lock(dir string) (unlock func(), err error) {
 // InUse returns the error of Lock if another process has locked the data directory, and otherwise
 // nil. It does not create anything.
 func InUse(dir string) error {
-	lock, err := store.ReadOnly().Lock(filepath.Join(dir, lockName))
+	lock, err := logstore.ReadOnly().Lock(filepath.Join(dir, lockName))
 	if errors.Is(err, store.ErrHeld) {
 		return inUseError(dir)
 	}
@@ -58,7 +59,7 @@ func inUseError(dir string) error {
 // ReadSettings decodes a settings file into v. If the file does not exist, the error matches
 // os.ErrNotExist.
 func ReadSettings(path string, v any) error {
-	text, err := server.ReadText(path, maxSettingsBytes)
+	text, err := boundedfile.ReadText(path, maxSettingsBytes)
 	if err != nil {
 		return fmt.Errorf("reading the settings of the cluster: %w", err)
 	}
@@ -77,7 +78,7 @@ func WriteSettings(path string, v any) error {
 	if err != nil {
 		return err
 	}
-	return store.WriteWhole(path, append(text, '\n'), 0o600)
+	return logstore.WriteWhole(path, append(text, '\n'), 0o600)
 }
 
 // Damaged returns the error for an invalid settings file, with advice on how to recover.
