@@ -97,14 +97,14 @@ func TestLinksAreAdjustedToTheRelease(t *testing.T) {
 	shipped := map[string]string{"docs/lab.md": "lab.md", "docs/pictures/p.png": "pictures/p.png",
 		"CHANGELOG.md": "CHANGELOG.md", "scripts/deploy": "deploy"}
 	for text, want := range map[string]string{
-		"[the\nchanges](../CHANGELOG.md#new)":           "[the\nchanges](CHANGELOG.md#new)",
-		"[files](../scripts/deploy/)":                   "[files](deploy)",
-		"![a picture](pictures/p.png)":                  "![a picture](pictures/p.png)",
-		"![not shipped](../viz/p.png)":                  "![not shipped](../viz/p.png)",
-		"[above](#top)":                                 "[above](#top)",
-		"[Raft](https://raft.github.io)":                "[Raft](https://raft.github.io)",
-		"[the rules](../STYLE.md#go)":                   "the rules (`STYLE.md` in the source code)",
-		"[`internal/logstore/doc.go`](../store/doc.go)": "`internal/logstore/doc.go` (in the source code)",
+		"[the\nchanges](../CHANGELOG.md#new)":                       "[the\nchanges](CHANGELOG.md#new)",
+		"[files](../scripts/deploy/)":                               "[files](deploy)",
+		"![a picture](pictures/p.png)":                              "![a picture](pictures/p.png)",
+		"![not shipped](../viz/p.png)":                              "![not shipped](../viz/p.png)",
+		"[above](#top)":                                             "[above](#top)",
+		"[Raft](https://raft.github.io)":                            "[Raft](https://raft.github.io)",
+		"[the rules](../STYLE.md#go)":                               "the rules (`STYLE.md` in the source code)",
+		"[`internal/logstore/doc.go`](../internal/logstore/doc.go)": "`internal/logstore/doc.go` (in the source code)",
 	} {
 		if got := relink("docs/lab.md", text, shipped); got != want {
 			t.Errorf("%q became %q, want %q", text, got, want)

@@ -35,6 +35,7 @@ var prohibitions = []prohibition{
 		ours:     "raft/trace internal/traces/... internal/explain/facts internal/explain/receipts"},
 	{why: "only tests may use the simulator's own view of a run",
 		packages: "scripts/... internal/testenv/...",
+		except:   "internal/testenv/momenttest",
 		ours:     "internal/testenv/statustest", linked: true},
 
 	// The store and the library.
