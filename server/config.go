@@ -133,10 +133,10 @@ type Config struct {
 	Clock func() raft.Time
 	// Log receives log lines for operators; slog.Default by default.
 	Log *slog.Logger
-	// Observe is called at the beginning of each step of Start and Shutdown; it may be nil.
-	Observe func(Step)
 
 	systemClock bool // Clock is the default
+	// observe lets tests act at the beginning of each step of Start and Shutdown.
+	observe func(testhook.Step)
 }
 
 // TLSFiles are the paths of files in PEM form. They are read again when they change.
@@ -183,8 +183,8 @@ func (c Config) complete() (Config, error) {
 	if c.Clock == nil {
 		c.Clock, c.systemClock = sysclock.New(), true
 	}
-	if c.Observe == nil {
-		c.Observe = func(Step) {}
+	if c.observe == nil {
+		c.observe = testhook.Observer(c.Listener)
 	}
 	if c.Raft.ElectionMin == 0 {
 		c.Raft = withRaftDefaults(c.Raft)

@@ -8,6 +8,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 )
 
 // TestALeaderThatIsShutDownHandsOver: another leads before the old one has ended, by the old one's
@@ -19,8 +20,8 @@ func TestALeaderThatIsShutDownHandsOver(t *testing.T) {
 	*c = *newCluster(t, 3, func(cfg *server.Config) {
 		fixedLeader(cfg)
 		id := cfg.ID
-		cfg.Observe = func(s server.Step) {
-			if s != server.StepDrain || handed[id] {
+		*cfg.Observer() = func(s testhook.Step) {
+			if s != testhook.StepDrain || handed[id] {
 				return
 			}
 			for other, s := range c.servers { // when it begins to drain, another leads

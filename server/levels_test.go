@@ -18,6 +18,7 @@ import (
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/client"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/internal/transport/multiplex"
 )
 
@@ -169,8 +170,8 @@ func TestALeaderAcceptsRenewalsUntilItStepsDown(t *testing.T) {
 	t.Parallel()
 	var c *cluster
 	c = newCluster(t, 1, func(cfg *server.Config) {
-		cfg.Observe = func(s server.Step) {
-			if s != server.StepStepDown {
+		*cfg.Observer() = func(s testhook.Step) {
+			if s != testhook.StepStepDown {
 				return
 			}
 			if a := c.ask(1, "PATCH", "/v1/kv/lease", ""); a.status != http.StatusOK {

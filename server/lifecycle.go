@@ -13,22 +13,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/events/describe"
 	"github.com/raftarium/raftarium/server/internal/node/peers"
-)
-
-// Step is a part of a server's start or shutdown.
-type Step string
-
-// The steps, in the order in which they are made.
-const (
-	StepRecover  Step = "recover"  // open and read the store; then bind the port
-	StepLoad     Step = "load"     // give the newest snapshot to the state machine
-	StepListen   Step = "listen"   // prepare to serve the port
-	StepElect    Step = "elect"    // let the node take part
-	StepRefuse   Step = "refuse"   // refuse new requests, and cancel streams
-	StepStepDown Step = "stepDown" // hand over leadership
-	StepDrain    Step = "drain"    // wait for handlers and listeners; close the port
-	StepFlush    Step = "flush"    // wait for the disk and the state machine
-	StepClose    Step = "close"    // close the store
+	"github.com/raftarium/raftarium/server/internal/testhook"
 )
 
 // errShutDown is the error of a Start that outlasts a concurrent call of Shutdown.
@@ -78,22 +63,22 @@ func (s *Server) start(ctx context.Context) error {
 	s.startDescriber()
 	s.startHandlers()
 	s.peers = s.newPeers()
-	s.cfg.Observe(StepRecover)
+	s.cfg.observe(testhook.StepRecover)
 	node, err := s.groups.Open(ctx, s.machine, s.peers, func() error {
 		// Bind first: a second copy of a running server must not reset that server's database.
 		if err := s.listen(ctx); err != nil {
 			return err
 		}
-		s.cfg.Observe(StepLoad)
+		s.cfg.observe(testhook.StepLoad)
 		return ctx.Err()
 	})
 	if err != nil {
 		return err
 	}
 	s.node.Store(node)
-	s.cfg.Observe(StepListen)
+	s.cfg.observe(testhook.StepListen)
 	s.addr.Store(new(s.listener.Addr()))
-	s.cfg.Observe(StepElect)
+	s.cfg.observe(testhook.StepElect)
 	if err := ctx.Err(); err != nil {
 		return errors.Join(err, s.groups.Close())
 	}

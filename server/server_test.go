@@ -17,6 +17,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/server/wire"
 )
 
@@ -223,20 +224,20 @@ func TestEmptyServerStartsWhileItsClockStandsStill(t *testing.T) {
 
 func TestStartAndShutdownKeepTheirOrder(t *testing.T) {
 	t.Parallel()
-	var steps []server.Step
+	var steps []testhook.Step
 	c := newCluster(t, 1, func(cfg *server.Config) {
-		cfg.Observe = func(s server.Step) { steps = append(steps, s) }
+		*cfg.Observer() = func(s testhook.Step) { steps = append(steps, s) }
 	})
 	c.leader()
-	want := []server.Step{server.StepRecover, server.StepLoad, server.StepListen, server.StepElect}
+	want := []testhook.Step{testhook.StepRecover, testhook.StepLoad, testhook.StepListen, testhook.StepElect}
 	if !slices.Equal(steps, want) {
 		t.Errorf("it was started in the order %v, not %v", steps, want)
 	}
 	steps = nil
 	c.must(1, "PUT", "/v1/kv/x", "1")
 	c.shutdown(1)
-	want = []server.Step{server.StepRefuse, server.StepStepDown, server.StepDrain, server.StepFlush,
-		server.StepClose}
+	want = []testhook.Step{testhook.StepRefuse, testhook.StepStepDown, testhook.StepDrain, testhook.StepFlush,
+		testhook.StepClose}
 	if !slices.Equal(steps, want) {
 		t.Errorf("it was shut down in the order %v, not %v", steps, want)
 	}
@@ -246,8 +247,8 @@ func TestStepsDoWhatTheySay(t *testing.T) {
 	testenv.SkipIfShort(t)
 	t.Parallel()
 	c := &cluster{}
-	refuse := func(at server.Step, path string, want int) func(server.Step) {
-		return func(s server.Step) {
+	refuse := func(at testhook.Step, path string, want int) func(testhook.Step) {
+		return func(s testhook.Step) {
 			if s != at {
 				return
 			}
@@ -256,15 +257,15 @@ func TestStepsDoWhatTheySay(t *testing.T) {
 			}
 		}
 	}
-	observers := []func(server.Step){
-		refuse(server.StepRecover, "/healthz", 0), // the port is not bound yet
-		refuse(server.StepStepDown, "/v1/kv/x", http.StatusServiceUnavailable),
-		refuse(server.StepStepDown, "/healthz", http.StatusServiceUnavailable),
-		refuse(server.StepStepDown, "/readyz", http.StatusServiceUnavailable),
-		refuse(server.StepFlush, "/healthz", 0),
+	observers := []func(testhook.Step){
+		refuse(testhook.StepRecover, "/healthz", 0), // the port is not bound yet
+		refuse(testhook.StepStepDown, "/v1/kv/x", http.StatusServiceUnavailable),
+		refuse(testhook.StepStepDown, "/healthz", http.StatusServiceUnavailable),
+		refuse(testhook.StepStepDown, "/readyz", http.StatusServiceUnavailable),
+		refuse(testhook.StepFlush, "/healthz", 0),
 	}
 	for _, o := range observers {
-		*c = *newCluster(t, 0, func(cfg *server.Config) { cfg.Observe = o })
+		*c = *newCluster(t, 0, func(cfg *server.Config) { *cfg.Observer() = o })
 		c.members[1] = "127.0.0.1:0"
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {

@@ -15,18 +15,18 @@ const defaultShutdownTimeout = 30 * time.Second
 
 // Shutdown stops the server in these steps:
 //
-//   - StepRefuse: New requests are refused, also those for mounted handlers. The context of a
+//   - New requests are refused, also those for mounted handlers. The context of a
 //     mounted handler is canceled as soon as it has sent a part of its response, so that streams
 //     end. Other mounted handlers are canceled after Config.Timeout, or after half of the time
 //     until the deadline if that is shorter.
-//   - StepStepDown: Leadership is handed over. If no other server can take it, the server keeps it
+//   - Leadership is handed over. If no other server can take it, the server keeps it
 //     while handlers are running.
-//   - StepDrain: Shutdown waits for the running handlers. As long as there is one, Propose and Read
+//   - Shutdown waits for the running handlers. As long as there is one, Propose and Read
 //     work, through the new leader. Then Raft stops, the port is closed, and Shutdown waits for the
 //     leadership listeners.
-//   - StepFlush: Shutdown waits for the store and the state machine, and releases the clones and
+//   - Shutdown waits for the store and the state machine, and releases the clones and
 //     views that it has taken (see machine.CloneReleaser and machine.ReleasingViewer).
-//   - StepClose: The store is closed, but never during a call to it.
+//   - The store is closed, but never during a call to it.
 //
 // Propose and Read keep waiting through a handover or an election. They fail once the server has
 // been connected to neither a leader nor a quorum for one second of the shutdown, or for half of
@@ -36,7 +36,7 @@ const defaultShutdownTimeout = 30 * time.Second
 // Shutdown returns nil only when none of the program's code is still running or will be called
 // again. The exception is a handler or a leadership listener that calls Shutdown on its own
 // goroutine: that call does not wait for it, and a handler can still respond. Other callbacks, such
-// as Apply and Observe, must call Shutdown on a new goroutine.
+// as Apply, must call Shutdown on a new goroutine.
 //
 // If ctx ends first, or 30 seconds pass and ctx has no deadline, Shutdown cancels the handlers,
 // closes the port and stops Raft. It returns an error that names what is still running and wraps

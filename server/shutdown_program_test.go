@@ -12,6 +12,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -156,7 +157,7 @@ func (p *program) configure(cfg *server.Config) {
 	if cfg.CustomStore = st; p.streams {
 		cfg.CustomStore = streamingStore{st, memory}
 	}
-	cfg.Observe = func(step server.Step) { p.call("Observe " + string(step))() }
+	*cfg.Observer() = func(step testhook.Step) { p.call("Observe " + string(step))() }
 }
 
 // build creates the program's server as the member id of c.

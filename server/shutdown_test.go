@@ -22,6 +22,7 @@ import (
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -126,8 +127,8 @@ func TestARunningHandlerCanProposeAndReadAfterTheHandover(t *testing.T) {
 				c := newCountersWith(t, of.size, func(cfg *server.Config) {
 					cfg.Groups, cfg.Store = []string{"other"}, store.KindMemory
 					if cfg.ID == of.id {
-						cfg.Observe = func(step server.Step) {
-							if step == server.StepDrain {
+						*cfg.Observer() = func(step testhook.Step) {
+							if step == testhook.StepDrain {
 								close(draining)
 							}
 						}
@@ -422,7 +423,7 @@ func TestAContinueResponseDoesNotMakeAHandlerAStream(t *testing.T) {
 	t.Parallel()
 	var draining atomic.Bool
 	c := newCountersWith(t, 1, func(cfg *server.Config) {
-		cfg.Observe = func(step server.Step) { draining.Store(step == server.StepDrain) }
+		*cfg.Observer() = func(step testhook.Step) { draining.Store(step == testhook.StepDrain) }
 	}, func(s *server.Server) error {
 		return s.Mount("POST /upload", http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			_, _ = io.ReadAll(r.Body)
@@ -448,15 +449,15 @@ func TestAContinueResponseDoesNotMakeAHandlerAStream(t *testing.T) {
 
 func TestAnIdleServerShutsDownCompletelyWithACanceledContext(t *testing.T) {
 	t.Parallel()
-	var steps []server.Step
+	var steps []testhook.Step
 	c := newCluster(t, 1, func(cfg *server.Config) {
 		cfg.Store = store.KindMemory
-		cfg.Observe = func(step server.Step) { steps = append(steps, step) }
+		*cfg.Observer() = func(step testhook.Step) { steps = append(steps, step) }
 	})
 	c.leader()
 	steps = nil
-	want := []server.Step{server.StepRefuse, server.StepStepDown, server.StepDrain, server.StepFlush,
-		server.StepClose}
+	want := []testhook.Step{testhook.StepRefuse, testhook.StepStepDown, testhook.StepDrain, testhook.StepFlush,
+		testhook.StepClose}
 	if err := c.servers[1].Shutdown(canceled()); err != nil || !slices.Equal(steps, want) {
 		t.Errorf("Shutdown returned %v after the steps %v", err, steps)
 	}

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -18,9 +19,9 @@ func useSparseReserve(t testing.TB, cfg *server.Config) {
 	if cfg.FS != nil || cfg.Store == store.KindMemory {
 		return
 	}
-	observe, path := cfg.Observe, filepath.Join(cfg.Dir, "reserve")
-	cfg.Observe = func(step server.Step) {
-		if step == server.StepElect {
+	observe, path := *cfg.Observer(), filepath.Join(cfg.Dir, "reserve")
+	*cfg.Observer() = func(step testhook.Step) {
+		if step == testhook.StepElect {
 			err := errors.Join(os.WriteFile(path, nil, 0o600), os.Truncate(path, 8<<20))
 			if err != nil {
 				t.Error(err)

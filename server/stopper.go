@@ -9,6 +9,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/timeutil"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/node/callbacks"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 )
 
 const (
@@ -55,9 +56,9 @@ func (s *stopper) enter(what string, own bool) { s.stage.Store(&stage{what, own}
 // enterStore begins a stage that may wait for a call to the store.
 func (s *stopper) enterStore(what string) { s.enter(what, s.cfg.CustomStore == nil) }
 
-func (s *stopper) observe(step Step) {
-	s.enter("Config.Observe", false)
-	s.cfg.Observe(step)
+func (s *stopper) observe(step testhook.Step) {
+	s.enter("the test's Observe function", false)
+	s.cfg.observe(step)
 }
 
 // run shuts the server down. When ctx ends, it skips the waits that are not needed for safety.
@@ -107,7 +108,7 @@ func (s *stopper) refuse() {
 	s.stopHandlers()
 	s.stopBackground()
 	s.background.Wait()
-	s.observe(StepRefuse)
+	s.observe(testhook.StepRefuse)
 	s.callbacks.Refuse()
 	s.groups.Drain()
 	s.callbacks.CancelMounted(stepTimeout, false)
@@ -121,19 +122,19 @@ func (s *stopper) stepDown(ctx context.Context) {
 
 	if !s.callbacks.Running(callbacks.Handlers) {
 		s.awaitRequests(ctx)
-		s.observe(StepStepDown)
+		s.observe(testhook.StepStepDown)
 		s.limited(ctx, s.groups.StepDown)
-		s.observe(StepDrain)
+		s.observe(testhook.StepDrain)
 		return
 	}
 
 	// The handlers need a node that serves requests, so it can step down for good only after them.
 	grace := share(ctx, stepTimeout)
 	timeout := time.Now().Add(share(ctx, s.cfg.Timeout))
-	s.observe(StepStepDown)
+	s.observe(testhook.StepStepDown)
 	s.limited(ctx, s.groups.HandOver)
 
-	s.observe(StepDrain)
+	s.observe(testhook.StepDrain)
 	s.enter("", false)
 	handedOver := time.Now()
 	awaitCondition(ctx, func() bool {
@@ -191,7 +192,7 @@ func (s *stopper) closeListener() {
 func (s *stopper) flushAndClose(ctx context.Context) {
 	const machine = "the state machine"
 	node := s.node.Load()
-	s.observe(StepFlush)
+	s.observe(testhook.StepFlush)
 	s.enterStore("the store")
 	if node.HoldsResources() {
 		s.enter("the store or a snapshot of "+machine, false)
@@ -203,7 +204,7 @@ func (s *stopper) flushAndClose(ctx context.Context) {
 		s.describer.Close()
 	})
 	awaitClosed(ctx, released)
-	s.observe(StepClose)
+	s.observe(testhook.StepClose)
 	s.enterStore("the store")
 	s.err = s.groups.Close()
 	s.enter(machine, s.machine == nil)

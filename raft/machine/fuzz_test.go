@@ -68,8 +68,8 @@ func FuzzCommand(f *testing.F) {
 	f.Add(Result{Found: true, Value: "1", Failed: 2}.Encode())
 	f.Add(Batch{Writes: []Write{{Key: "x", Value: "2", If: IfEquals, Expect: "1"}}, Seq: 1}.Encode())
 	f.Add(List{Prefix: "a", From: "ab", To: "b", Keys: 3, Bytes: 100, NoValues: true}.Encode())
-	f.Add(Page{Entries: []KeyValue{{"a", "1"}, {"b", "2"}}, Next: "c"}.Encode())
-	f.Add(Page{Entries: []KeyValue{{"a", "1"}, {"b", "2"}}, TTLs: []raft.Time{0, 5}}.Encode())
+	f.Add(Page{Entries: []KeyValue{{"a", "1"}, {"b", "2"}}, Next: "c"}.encode())
+	f.Add(Page{Entries: []KeyValue{{"a", "1"}, {"b", "2"}}, TTLs: []raft.Time{0, 5}}.encode())
 	f.Add(Result{Found: true, Done: true, Value: "1", TTL: 5}.Encode())
 	f.Fuzz(func(t *testing.T, b []byte) {
 		if c, err := DecodeCommand(b); err == nil {
@@ -96,7 +96,7 @@ func FuzzCommand(f *testing.F) {
 			}
 		}
 		if p, err := DecodePage(b); err == nil {
-			if again, err := DecodePage(p.Encode()); err != nil || !reflect.DeepEqual(again, p) {
+			if again, err := DecodePage(p.encode()); err != nil || !reflect.DeepEqual(again, p) {
 				t.Errorf("%+v became %+v, %v", p, again, err)
 			}
 		}

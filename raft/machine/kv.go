@@ -129,7 +129,7 @@ func (kv *KV) Read(query []byte) []byte {
 		if err != nil {
 			return unreadable(err)
 		}
-		return kv.list(&l).Encode()
+		return kv.list(&l).encode()
 	}
 	c, err := readCommand(query)
 	switch {

@@ -30,12 +30,6 @@ func LedgerBehind(m raft.Mark) *Ledger {
 // Name implements StateMachine.
 func (*Ledger) Name() string { return "ledger" }
 
-// Len returns the number of entries with a body, from the ledger's first index on.
-func (l *Ledger) Len() uint64 { return l.bodies }
-
-// Pos returns the byte position after the last body.
-func (l *Ledger) Pos() uint64 { return l.pos }
-
 // Apply implements StateMachine. The result is the byte position at which the body begins. It does
 // not need the body, which may be missing.
 func (l *Ledger) Apply(e raft.Entry) []byte {

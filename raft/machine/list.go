@@ -104,8 +104,8 @@ func DecodeList(b []byte) (l List, err error) {
 	return l, nil
 }
 
-// Encode returns the binary encoding of the page.
-func (p Page) Encode() []byte {
+// encode returns the binary encoding of the page.
+func (p Page) encode() []byte {
 	if p.Err != "" {
 		return Result{Err: p.Err}.Encode()
 	}
@@ -124,7 +124,7 @@ func (p Page) Encode() []byte {
 	return b
 }
 
-// DecodePage decodes the output of Page.Encode.
+// DecodePage decodes a KV's answer to a List.
 func DecodePage(b []byte) (p Page, err error) {
 	if len(b) == 0 {
 		return p, errShort
@@ -132,7 +132,7 @@ func DecodePage(b []byte) (p Page, err error) {
 
 	hasTTLs := b[0] == pageMarkTTLs
 	if b[0] != pageMark && !hasTTLs {
-		// Page.Encode encodes an error as a Result.
+		// Page.encode encodes an error as a Result.
 		r, err := DecodeResult(b)
 		if err == nil && r.Err == "" {
 			err = fmt.Errorf("the answer to a list begins with %d", b[0])

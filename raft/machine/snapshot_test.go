@@ -120,8 +120,8 @@ func TestLedger(t *testing.T) {
 			t.Errorf("entry %d stands at %d, and the result says %x", i+1, e.pos, got)
 		}
 	}
-	if l.Len() != 2 || l.Pos() != 10 {
-		t.Errorf("%d bodies up to byte %d, and there are 2 up to 10", l.Len(), l.Pos())
+	if l.bodies != 2 || l.pos != 10 {
+		t.Errorf("%d bodies up to byte %d, and there are 2 up to 10", l.bodies, l.pos)
 	}
 	want := []byte{1, 4, 10}
 	if got := l.Read([]byte("whatever")); string(got) != string(want) {
@@ -133,7 +133,7 @@ func TestLedger(t *testing.T) {
 	}
 	twin := l.Clone()
 	twin.Apply(raft.Entry{Index: 5, Term: 1, Pos: 10, Data: []byte("!")})
-	if l.Len() != 2 {
+	if l.bodies != 2 {
 		t.Error("a copy's bodies are counted here")
 	}
 }

@@ -16,12 +16,12 @@ import (
 // pure is all of the standard library that deterministic code may use. It has no clock, goroutine,
 // randomness, disk or network. Unlike a deny list, it stays correct when Go gains a package.
 var pure = []string{"bufio", "bytes", "cmp", "container/heap", "embed", "encoding", "errors",
-	"fmt", "hash/crc32", "hash/crc64", "hash/fnv", "io", "iter", "maps", "math", "slices",
+	"fmt", "hash/crc32", "hash/crc64", "hash/fnv", "io", "iter", "maps", "math/bits", "slices",
 	"sort", "strconv", "strings", "unicode"}
 
 // deterministic are the folders whose results depend on their arguments alone.
 var deterministic = []string{"raft", "internal/traces", "internal/explain", "internal/runs",
-	"internal/text/textfile"}
+	"internal/text/textfile", "internal/testenv/tracetest"}
 
 // TestPurity checks the imports of the deterministic folders, and of our packages that they link.
 func TestPurity(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"math"
 	"slices"
 
 	"github.com/raftarium/raftarium/raft"
@@ -255,7 +254,7 @@ func (v *serving) work(n int) int {
 	n = min(n, batchMost)
 	switch {
 	case v.clock == trace.Running:
-		until = math.MaxInt64
+		until = 1<<63 - 1
 	case v.advancing():
 		until = v.until
 		n = int(min(uint64(n), v.left))

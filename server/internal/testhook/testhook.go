@@ -26,6 +26,9 @@ var (
 	MiB uint64 = 1 << 20
 	// RestoreFS returns the file system to which a restore writes its data directories.
 	RestoreFS = store.OS
+	// Observer returns the function that is called at the beginning of each step of Start and
+	// Shutdown, for the server that has the given Config.Listener.
+	Observer = func(net.Listener) func(Step) { return func(Step) {} }
 	// GroupStarted receives the status function of each group that a server has started.
 	GroupStarted = func(name string, status func() raft.Status) {}
 )

@@ -16,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
+	"github.com/raftarium/raftarium/server/internal/testhook"
 	"github.com/raftarium/raftarium/store"
 )
 
@@ -83,6 +84,14 @@ func (p *process) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
+// observe starts to listen on the simulated network at the point where a real server binds its
+// port: after it has read its store.
+func (p *process) observe(step testhook.Step) {
+	if step == testhook.StepLoad {
+		p.Listener = p.host.Listen(address(p.node.id))
+	}
+}
+
 func (c *cluster) config(p *process) server.Config {
 	n := p.node
 	cfg := server.Config{ID: n.id, Members: map[raft.NodeID]string{}, Cluster: c.id,
@@ -92,13 +101,6 @@ func (c *cluster) config(p *process) server.Config {
 			&c.slowSnapshots, n.settings, &p.deletion},
 		Machine: c.plan.builtInMachine(), Groups: n.groups, SnapshotEvery: c.plan.snapshotEvery,
 		AllowFaults: true, AllowPlaintext: true, Log: slog.New(slog.NewTextHandler(p, nil))}
-	cfg.Observe = func(step server.Step) {
-		// A real server reads its store and then binds its port, just before StepLoad. Start
-		// listening on the simulated network at the same point.
-		if step == server.StepLoad {
-			p.Listener = p.host.Listen(address(n.id))
-		}
-	}
 
 	for id := range raft.NodeID(c.plan.founders) {
 		cfg.Members[id+1] = address(id + 1)

@@ -93,6 +93,12 @@ func (s *sandbox) installHooks() {
 		c := s.current.Load()
 		return rand.NewPCG(c.seed^uint64(group), uint64(id)<<32|c.nodes[id].boots.Load()).Uint64()
 	}
+	testhook.Observer = func(l net.Listener) func(testhook.Step) {
+		if p, ok := l.(*process); ok {
+			return p.observe
+		}
+		return func(testhook.Step) {}
+	}
 	testhook.GroupStarted = func(name string, status func() raft.Status) {
 		if slices.Contains(groupNames, name) {
 			s.current.Load().monitor.attach(name, status)

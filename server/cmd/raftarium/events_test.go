@@ -1,0 +1,29 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/raftarium/raftarium/internal/traces/framing"
+	"github.com/raftarium/raftarium/raft"
+	"github.com/raftarium/raftarium/raft/trace"
+)
+
+func TestEventsAreWordedAsInTheWebUI(t *testing.T) {
+	var out strings.Builder
+	printer := eventPrinter{out: &out}
+	printer.Stream = framing.NewRemote(1, func([]byte) {})
+	noError(t, printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: trace.Header{Epoch: 1}})))
+
+	for want, note := range map[string]raft.Note{
+		"S1  takes 269 ms to save an entry": {Kind: raft.NoteSlow, Why: raft.WhySlowDisk, Left: 269 * raft.Millisecond},
+		"S1  refuses a membership change: it follows S2; it may forward the request to the leader": {
+			Kind: raft.NoteChangeRefused, Why: raft.WhyNotLeader, Peer: 2},
+	} {
+		out.Reset()
+		noError(t, printer.print(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: note}}))
+		if !strings.Contains(out.String(), want) {
+			t.Errorf("got %q, want %q", &out, want)
+		}
+	}
+}
