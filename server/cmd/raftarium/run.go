@@ -16,6 +16,7 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/cli/credentialflag"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor"
 	"github.com/raftarium/raftarium/server/internal/tools/web/pagebuild"
 )
@@ -100,8 +101,9 @@ func (o *runOptions) check() error {
 	listen, err := parseListen(o.cfg.Listen)
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
-	errs := []error{err, cmdflag.CheckKeyPair(&o.files), cmdflag.CheckAllowed(o.cfg.AllowHosts,
-		o.cfg.AllowOrigins),
+	errs := []error{err, credentialflag.CheckKeyPair(&o.files),
+		cmdflag.CheckAllowed(o.cfg.AllowHosts,
+			o.cfg.AllowOrigins),
 		cmdflag.CheckRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.Check(),
 		cmdflag.CheckGrace(o.cfg.RotationGrace)}
 	if o.cfg.Dir == "" {
@@ -144,7 +146,7 @@ func (o *runOptions) run(out io.Writer) error {
 	defer stopHangups()
 	s, err := supervisor.Start(o.cfg)
 	if err != nil {
-		return cmdflag.TLSFlagError(err)
+		return credentialflag.TLSFlagError(err)
 	}
 	o.greet(out, s)
 	s.Report(out)

@@ -15,6 +15,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/credentialflag"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/etcdrunner"
 )
@@ -54,7 +55,7 @@ func (o *runOptions) runEtcd(cmd *cobra.Command) error {
 		return nil // the user interrupted the startup
 	}
 	if err != nil {
-		return cmdflag.TLSFlagError(err)
+		return credentialflag.TLSFlagError(err)
 	}
 
 	links := e.Links()

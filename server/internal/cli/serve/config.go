@@ -21,6 +21,7 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/credentialflag"
 	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/node/founders"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
@@ -52,7 +53,7 @@ func (o *options) config() (server.Config, error) {
 		errs = append(errs, exit.Invalid(err))
 	}
 	if o.cfg.TokenFile != "" {
-		if c.Token, err = cmdflag.ReadSecret("--token-file", o.cfg.TokenFile); err != nil {
+		if c.Token, err = credentialflag.ReadSecret("--token-file", o.cfg.TokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
 	} else if o.expectsToken {
@@ -60,7 +61,7 @@ func (o *options) config() (server.Config, error) {
 			"with a token of 16 random characters or more"))
 	}
 	if o.cfg.ReadTokenFile != "" {
-		if c.ReadToken, err = cmdflag.ReadSecret("--read-token-file",
+		if c.ReadToken, err = credentialflag.ReadSecret("--read-token-file",
 			o.cfg.ReadTokenFile); err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
@@ -80,7 +81,7 @@ func (o *options) checkStore() error {
 
 // checkTLS returns an error if the TLS flags are incomplete.
 func (o *options) checkTLS() error {
-	if err := cmdflag.CheckKeyPair(&o.files); err != nil {
+	if err := credentialflag.CheckKeyPair(&o.files); err != nil {
 		return err
 	}
 	switch {
@@ -114,7 +115,7 @@ func (o *options) secret() (string, error) {
 		return "", errors.New("--secret-file is missing: write 16 random characters or more into " +
 			"a file, and give a copy to all servers of the cluster")
 	}
-	return cmdflag.ReadSecret("--secret-file", o.cfg.SecretFile)
+	return credentialflag.ReadSecret("--secret-file", o.cfg.SecretFile)
 }
 
 // servers parses --peers and --joined, and checks them against each other, --id and --preferred.

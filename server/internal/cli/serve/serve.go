@@ -25,8 +25,8 @@ import (
 	"github.com/raftarium/raftarium/server"
 	"github.com/raftarium/raftarium/server/hub"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
+	"github.com/raftarium/raftarium/server/internal/cli/credentialflag"
 	"github.com/raftarium/raftarium/server/internal/node/datadir"
 	"github.com/raftarium/raftarium/server/internal/node/unfinished"
 	"github.com/raftarium/raftarium/server/internal/transport/address"
@@ -102,7 +102,7 @@ func (o *options) run(out io.Writer) error {
 	}
 	s, err := server.New(cfg)
 	if err != nil {
-		return exit.Invalid(cmdflag.TLSFlagError(err)) // it has only looked at the configuration
+		return exit.Invalid(credentialflag.TLSFlagError(err)) // it has only looked at the configuration
 	}
 	// The entry of 'raftarium run' forwards requests with the keys of the URLs that it has printed.
 	s.Guard().Keys = o.withParent && o.requireToken

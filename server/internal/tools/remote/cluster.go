@@ -13,7 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/server/client"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
-	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
+	"github.com/raftarium/raftarium/server/internal/cli/credentialflag"
 	"github.com/raftarium/raftarium/server/internal/cluster/endpoint"
 	"github.com/raftarium/raftarium/server/internal/protocol/catalog"
 	"github.com/raftarium/raftarium/server/wire"
@@ -56,7 +56,7 @@ func (c *Cluster) newPool() (*endpoint.Pool, error) {
 
 	opt := endpoint.Options{Cluster: c.UUID, AllGroups: c.AllGroups, TokenFile: c.TokenFile}
 	if c.TokenFile != "" {
-		if opt.Token, err = cmdflag.ReadSecret("--token-file", c.TokenFile); err != nil {
+		if opt.Token, err = credentialflag.ReadSecret("--token-file", c.TokenFile); err != nil {
 			return nil, exit.Invalid(err)
 		}
 	}
@@ -69,11 +69,11 @@ func (c *Cluster) newPool() (*endpoint.Pool, error) {
 	}
 
 	if secure || c.TLS != (tlsconfig.Files{}) {
-		if err := cmdflag.CheckKeyPair(&c.TLS); err != nil {
+		if err := credentialflag.CheckKeyPair(&c.TLS); err != nil {
 			return nil, err
 		}
 		if opt.TLS, err = c.TLS.Client(); err != nil {
-			return nil, cmdflag.TLSFlagError(err)
+			return nil, credentialflag.TLSFlagError(err)
 		}
 	}
 

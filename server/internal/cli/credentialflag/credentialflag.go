@@ -1,4 +1,7 @@
-package cmdflag
+// Package credentialflag reads and checks the files that the flags for tokens, secrets and TLS
+// name. Its errors name the flag. Unlike package cmdflag, it does not link the command-line
+// library.
+package credentialflag
 
 import (
 	"errors"
@@ -8,8 +11,6 @@ import (
 	"github.com/raftarium/raftarium/server/internal/auth/credential"
 	"github.com/raftarium/raftarium/server/internal/auth/tlsconfig"
 )
-
-// This file reads and checks the flags that name credentials.
 
 // ReadSecret reads a file that contains a secret or a token. Errors are prefixed with the name of
 // the flag.
