@@ -41,8 +41,8 @@ type Identity = logstore.Identity
 // from the log, and Notes has sentences for the operator.
 type Report = logstore.Report
 
-// DamageError reports that data which was durable has changed. File and Offset say where, and Found
-// says what is there. The store that returns it has changed nothing.
+// DamageError reports that synced data is corrupt. File and Offset say where, and Found says what
+// is there. The store has not modified any files.
 type DamageError = logstore.DamageError
 
 // FS is what a File needs of a file system: MkdirAll, Create, Open, Rename, Remove, List, SyncDir

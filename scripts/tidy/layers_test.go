@@ -68,7 +68,7 @@ func placeIn(folders []string, name string) int {
 }
 
 // placeInServer is like placeIn for the folders below server. Package server itself comes directly
-// before server/hub, which adds to it.
+// before server/hub, which imports it.
 func (tr *tree) placeInServer(name string) int {
 	if name == "server" {
 		return 2*slices.Index(tr.inServer, "server/hub") - 1
@@ -90,7 +90,7 @@ func TestTheLayersAreWholeFolders(t *testing.T) {
 	}
 }
 
-// A total order of the folders also rules out any circle between them.
+// A total order of the folders also rules out import cycles between them.
 func TestImportsFollowTheLayers(t *testing.T) {
 	tr := readTree(t)
 	for _, env := range platforms {

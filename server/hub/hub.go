@@ -24,8 +24,8 @@ type Config struct {
 	Cluster uuid.UUID
 	Members []trace.Member // with their addresses
 
-	// Secret is the cluster's secret, which opens the servers' event streams. Secrets replaces it
-	// if it is not nil, and follows rotations, as Server.Secrets does.
+	// Secret authenticates the hub to the servers. If Secrets is not nil, it is called instead to
+	// get the current secrets, so that they can be rotated. See Server.Secrets.
 	Secret  string
 	Secrets func() []string
 	// TLS returns the configuration for the next connection to a server, as the result of
@@ -33,11 +33,11 @@ type Config struct {
 	TLS func() *tls.Config
 
 	// Guard restricts the stream to viewers that may read keys, and ends it when their token is
-	// revoked. If it is nil, a hub that is mounted on a Server uses that server's guard. Any other
-	// hub then serves only clients on its own machine, and no pages of other origins.
+	// revoked. If it is nil, a hub that is mounted on a Server uses that server's guard. A hub
+	// with neither accepts only local clients, and rejects cross-origin requests.
 	Guard *server.Guard
 
-	// Viewers are shown the title, the kinds of store and machine, and the timeouts in Raft.
+	// Title, Store, Machine and the timeouts in Raft are only displayed to viewers.
 	Title, Store, Machine string
 	Raft                  raft.Config
 
@@ -65,8 +65,8 @@ func (h *Hub) Join(m trace.Member) { h.hub.Join(m) }
 // Leave disconnects from a server that was removed permanently.
 func (h *Hub) Leave(id raft.NodeID) { h.hub.Leave(id) }
 
-// Tell adds an event that no server can report, such as a trace.Crashed. The channel is closed when
-// the event has its place in the order. It stays open if the hub ends first.
+// Tell adds an event that no server can report, such as a trace.Crashed. The channel is closed once
+// the event is in the merged stream. It stays open if the hub ends first.
 func (h *Hub) Tell(body trace.Body) (told <-chan struct{}) { return h.hub.Tell(body) }
 
 // Close ends the hub, informs its viewers, and waits until all its goroutines have ended.

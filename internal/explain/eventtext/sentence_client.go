@@ -48,7 +48,8 @@ func clientText(ev *trace.Event, s *trace.State, v Voice) string {
 		r := findOrNil(s, b.Request)
 		text := returnedText(&b, r, personOf(b.Client, v))
 
-		// No event reports that a client gives up. The visitor's retries have rows of their own.
+		// The text says "may", because no event reports that a client gives up. It is omitted for
+		// the visitor, whose retries are listed separately.
 		mayRetry := b.Retry && (r == nil || receipts.MayRetry(r.Op, &b))
 		if mayRetry && !v.Visitor {
 			text += "; it may try again"
@@ -58,15 +59,15 @@ func clientText(ev *trace.Event, s *trace.State, v Voice) string {
 	return ""
 }
 
-// requestText returns what a request asks for, or otherwise if r is nil.
-func requestText(r *trace.Request, otherwise string) string {
+// requestText returns what a request asks for, or fallback if r is nil.
+func requestText(r *trace.Request, fallback string) string {
 	if r == nil {
-		return otherwise
+		return fallback
 	}
 	return status.Command(r.Op, r.Key, r.Value)
 }
 
-// findOrNil finds a request; nil where there is none, or no state.
+// findOrNil returns the request with the given ID, or nil if it is not found or s is nil.
 func findOrNil(s *trace.State, id trace.EventID) *trace.Request {
 	if s == nil {
 		return nil
@@ -96,7 +97,7 @@ func answeredText(b *trace.Answered, r *trace.Request) string {
 	return withReason(fmt.Sprintf("answers that the outcome of %s is unknown", what), b.Why)
 }
 
-// withReason appends a reason to a sentence. Other programs may report none.
+// withReason appends a reason to a sentence. Other Raft implementations may not report one.
 func withReason(text string, why raft.Reason) string {
 	if why == raft.WhyNone {
 		return text

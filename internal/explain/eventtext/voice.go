@@ -6,11 +6,11 @@ import (
 	"github.com/raftarium/raftarium/raft/trace"
 )
 
-// Voice says who reads a sentence, and what may be claimed about its cluster. The zero Voice is for
-// a bystander of a simulation with the correct rules.
+// Voice holds the options for describing an event, which depend on its reader and its cluster. The
+// zero value uses the third person, and assumes a simulation without an injected bug.
 type Voice struct {
-	// Bug names the bug that the servers run with, or is empty. A sentence omits a reason that
-	// cites the rule which the bug has switched off.
+	// Bug names the bug that the servers run with, or is empty. Reasons that rely on the rule
+	// which the bug disables are omitted.
 	Bug string
 
 	// RealServer makes a sentence report how long a server waited, without blaming a disk or a
@@ -22,8 +22,8 @@ type Voice struct {
 	// refusal need not reach the client.
 	Forwards bool
 
-	// Visitor puts a sentence about a client into the second person. Events identify the visitor
-	// only as a numbered client, so the caller sets it for the visitor's own requests.
+	// Visitor puts a sentence about a client into the second person. Set it for the requests of
+	// the person who uses the web UI. Events identify that person only as a numbered client.
 	Visitor bool
 }
 
@@ -33,8 +33,8 @@ func VoiceOf(h *trace.Header) Voice {
 	return Voice{Bug: assessment.DisabledRule(h), RealServer: isReal, Forwards: isReal}
 }
 
-// reasoned returns "what: why" for the decision in a note, or only what if the voice distrusts the
-// reason.
+// reasoned returns "what: why" for the decision in a note, or only what if v.Bug may make the
+// reason untrue.
 func (v Voice) reasoned(n *raft.Note, what, why string) string {
 	if v.Distrusts(n) {
 		return what

@@ -11,8 +11,7 @@ import (
 
 func TestEventsAreWordedAsInTheWebUI(t *testing.T) {
 	var out strings.Builder
-	printer := eventPrinter{out: &out}
-	printer.Stream = framing.NewRemote(1, func([]byte) {})
+	printer := eventPrinter{out: &out, Stream: framing.NewRemote(1, func([]byte) {})}
 	noError(t, printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: trace.Header{Epoch: 1}})))
 
 	for want, note := range map[string]raft.Note{

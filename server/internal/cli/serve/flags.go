@@ -32,7 +32,7 @@ func newOptions(build string) *options {
 	return &options{cfg: server.Config{Build: build, Raft: raft.DefaultConfig()}}
 }
 
-// register lets a command read the options from its flags.
+// register defines the flags on cmd, and binds them to o.
 func (o *options) register(cmd *cobra.Command) {
 	f, c := cmd.Flags(), &o.cfg
 	f.Var((*cmdflag.ID)(&c.ID), "id", "`id` of this server, one of those in --peers or --joined")

@@ -102,7 +102,8 @@ func (o *options) run(out io.Writer) error {
 	}
 	s, err := server.New(cfg)
 	if err != nil {
-		return exit.Invalid(credentialflag.TLSFlagError(err)) // it has only looked at the configuration
+		// New has only looked at the configuration.
+		return exit.Invalid(credentialflag.TLSFlagError(err))
 	}
 	// The entry of 'raftarium run' forwards requests with the keys of the URLs that it has printed.
 	s.Guard().Keys = o.withParent && o.requireToken
