@@ -17,8 +17,8 @@ import (
 // stringLiterals returns all string literals in the server's non-test source files.
 func stringLiterals(t *testing.T) (all []string) {
 	t.Helper()
-	for _, dir := range []string{"server", "server/internal/*/*", "server/wire", "server/hub",
-		"server/internal/tools/supervisor", "server/cmd/raftarium"} {
+	for _, dir := range []string{"server", "server/wire", "server/hub", "server/internal/hub",
+		"server/internal/*/*", "server/internal/tools/*/*", "server/cmd/raftarium"} {
 		paths, err := filepath.Glob("../../" + dir + "/*.go")
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no code in %s: %v", dir, err)

@@ -1,6 +1,8 @@
 // Package client sends requests to a cluster: it finds the leader, retries where that is safe, and
 // returns the outcome of every request.
 //
+// Create a [Client] with [New], from the addresses of some servers and [Options].
+//
 // There are three outcomes, and they are not the same. A request without an error is done: its
 // entry is committed. One with a *RefusedError never happened and never will. One with an
 // *UnknownError may or may not happen, now or later; whoever must know reads, or asks again in a

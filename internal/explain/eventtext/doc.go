@@ -2,6 +2,6 @@
 // UI, the terminal, the exports and a server's history all take their sentences from it.
 //
 // Sentence is the entry point. It builds the final sentence from the event, the state before it and
-// a Voice, which selects the wording and the explanations to include. Callers do not edit the
-// result.
+// a Voice, which selects the wording and the explanations to include. Callers do not cut or
+// reword the result.
 package eventtext

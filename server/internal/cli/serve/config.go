@@ -61,8 +61,8 @@ func (o *options) config() (server.Config, error) {
 			"with a token of 16 random characters or more"))
 	}
 	if o.cfg.ReadTokenFile != "" {
-		if c.ReadToken, err = credentialflag.ReadSecret("--read-token-file",
-			o.cfg.ReadTokenFile); err != nil {
+		c.ReadToken, err = credentialflag.ReadSecret("--read-token-file", o.cfg.ReadTokenFile)
+		if err != nil {
 			errs = append(errs, exit.Invalid(err))
 		}
 	}

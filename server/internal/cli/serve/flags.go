@@ -73,9 +73,8 @@ func (o *options) register(cmd *cobra.Command) {
 	cmdflag.Allow(cmd, &c.AllowHosts, &c.AllowOrigins)
 	cmdflag.LogLevel(cmd, &o.logLevel, "info")
 	f.BoolVar(&o.withParent, "with-parent", false, "stop when standard input is closed")
-	f.Var((*cmdflag.IDs)(&c.Cut.To), "cut",
-		"`ids` of servers to which nothing is sent until an administrator heals "+
-			"the links")
+	f.Var((*cmdflag.IDs)(&c.Cut.To), "cut", "`ids` of servers to which nothing is sent until an "+
+		"administrator heals the links")
 	f.BoolVar(&c.New, "new", false, "this server has never run, so its empty data directory is "+
 		"not a loss")
 	_ = f.MarkHidden("with-parent")
