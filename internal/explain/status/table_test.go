@@ -100,7 +100,7 @@ func TestTheTableListsEveryKind(t *testing.T) {
 func TestEveryKindIsChosenByASurface(t *testing.T) {
 	kinds, occurrences := parsePackage(t)
 	root, qualified := os.DirFS("../../.."), regexp.MustCompile(`status\.(\w+)`)
-	for _, dir := range []string{"internal/learn", "raft", "viz"} {
+	for _, dir := range []string{"internal/learn", "internal/runs", "internal/explain/eventtext", "viz"} {
 		err := fs.WalkDir(root, dir, func(name string, _ fs.DirEntry, err error) error {
 			if err != nil || path.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go") {
 				return err

@@ -12,7 +12,8 @@ import (
 func TestEventsAreWordedAsInTheWebUI(t *testing.T) {
 	var out strings.Builder
 	printer := eventPrinter{out: &out, Stream: framing.NewRemote(1, func([]byte) {})}
-	noError(t, printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: trace.Header{Epoch: 1}})))
+	header := trace.Header{Major: trace.Major, Epoch: 1}
+	noError(t, printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: header})))
 
 	for want, note := range map[string]raft.Note{
 		"S1  takes 269 ms to save an entry": {Kind: raft.NoteSlow, Why: raft.WhySlowDisk, Left: 269 * raft.Millisecond},
