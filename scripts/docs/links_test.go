@@ -150,11 +150,13 @@ var (
 		strings.Join(sourceFolders, "|") + `)/[\w./*-]*)`)
 	// notOfThePath matches an exported Go name, a version tag or punctuation after a path.
 	notOfThePath = regexp.MustCompile(`(\.[A-Z].*|/v1\.2\.3|[./]+)$`)
+	// folderTree matches the tree in ARCHITECTURE.md. Its paths are relative, and scripts/tidy checks them.
+	folderTree = regexp.MustCompile("(?s)```text\nLayer 1:.*?```")
 )
 
 func TestThePathsInTheDocumentsExist(t *testing.T) {
 	for _, document := range append(documents(), packageDocuments(t)...) {
-		for _, m := range namedPath.FindAllStringSubmatch(read(t, document), -1) {
+		for _, m := range namedPath.FindAllStringSubmatch(folderTree.ReplaceAllString(read(t, document), ""), -1) {
 			path := notOfThePath.ReplaceAllString(m[1], "")
 			if matches, _ := filepath.Glob(filepath.Join(checkout, path)); len(matches) == 0 {
 				t.Errorf("%s names %s, which does not exist", document, path)
