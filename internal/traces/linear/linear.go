@@ -51,8 +51,7 @@ const patience = 20_000_000_000
 func Judge(ops []livelinear.Operation, anything bool) Result {
 	keyed := slices.Clone(ops)
 	slices.SortStableFunc(keyed, func(a, b livelinear.Operation) int {
-		return cmp.Compare(a.Key,
-			b.Key)
+		return cmp.Compare(a.Key, b.Key)
 	})
 	undecided := Result{Operations: len(ops)}
 	for len(keyed) > 0 {

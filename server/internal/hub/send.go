@@ -82,8 +82,7 @@ func (h *Hub) refresh(v *viewer, why string) {
 	}
 	b = enc.Append(b, &key)
 	frame := framing.Append(nil, v.stream,
-		framing.Events{First: h.state.Events, Reached: h.given, N: n,
-			Bytes: b})
+		framing.Events{First: h.state.Events, Reached: h.given, N: n, Bytes: b})
 	if v.credit < int64(len(frame)) || !v.offer(item{frame: frame}) {
 		v.behind, v.need = true, max(resumeAt, int64(len(frame)))
 		return
@@ -105,9 +104,8 @@ func (h *Hub) answer(v *viewer, ticket uint64, why string) {
 	h.flush() // so that what the command did stands before it
 	ev := trace.Event{ID: h.nextID(trace.FirstHub), At: h.given, Body: body}
 	var enc trace.Encoder
-	frame := framing.Append(nil, v.stream,
-		framing.Events{First: h.state.Events, Reached: h.given, N: 1,
-			Bytes: enc.Append(nil, &ev)})
+	frame := framing.Append(nil, v.stream, framing.Events{First: h.state.Events, Reached: h.given,
+		N: 1, Bytes: enc.Append(nil, &ev)})
 	v.credit -= int64(len(frame))
 	if !v.offer(item{frame: frame}) {
 		v.end("the viewer does not read the answers to its commands")

@@ -127,8 +127,8 @@ func (p *Plan) fill() error {
 // writeFiles writes durable files that only their owner can read.
 func writeFiles(folder string, contents map[string]string) error {
 	for name, text := range contents {
-		if err := logstore.WriteWhole(filepath.Join(folder, name), []byte(text),
-			0o600); err != nil {
+		path := filepath.Join(folder, name)
+		if err := logstore.WriteWhole(path, []byte(text), 0o600); err != nil {
 			return err
 		}
 	}
