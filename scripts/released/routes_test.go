@@ -18,13 +18,14 @@ import (
 func stringLiterals(t *testing.T) (all []string) {
 	t.Helper()
 	for _, dir := range []string{"server", "server/wire", "server/hub", "server/internal/hub",
-		"server/internal/*/*", "server/internal/tools/*/*", "server/cmd/raftarium"} {
+		"server/internal/*/*", "server/internal/tools/*/*", "server/cmd/raftarium",
+		"internal/traces/framing"} {
 		paths, err := filepath.Glob("../../" + dir + "/*.go")
 		if err != nil || len(paths) == 0 {
 			t.Fatalf("no code in %s: %v", dir, err)
 		}
 		for _, path := range paths {
-			if strings.HasSuffix(path, "_test.go") {
+			if strings.HasSuffix(path, "_test.go") || strings.Contains(path, "testenv") {
 				continue
 			}
 			file, err := parser.ParseFile(token.NewFileSet(), path, nil, 0)
