@@ -13,7 +13,9 @@ func TestEventsAreWordedAsInTheWebUI(t *testing.T) {
 	var out strings.Builder
 	printer := eventPrinter{out: &out, Stream: framing.NewRemote(1, func([]byte) {})}
 	header := trace.Header{Major: trace.Major, Epoch: 1}
-	noError(t, printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: header})))
+	if err := printer.Stream.Feed(framing.Append(nil, 1, framing.Header{Header: header})); err != nil {
+		t.Fatal(err)
+	}
 
 	for want, note := range map[string]raft.Note{
 		"S1  takes 269 ms to save an entry": {Kind: raft.NoteSlow, Why: raft.WhySlowDisk, Left: 269 * raft.Millisecond},
@@ -21,7 +23,9 @@ func TestEventsAreWordedAsInTheWebUI(t *testing.T) {
 			Kind: raft.NoteChangeRefused, Why: raft.WhyNotLeader, Peer: 2},
 	} {
 		out.Reset()
-		noError(t, printer.print(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: note}}))
+		if err := printer.print(&trace.Event{ID: trace.EventID{Node: 1}, Body: trace.Decided{Note: note}}); err != nil {
+			t.Fatal(err)
+		}
 		if !strings.Contains(out.String(), want) {
 			t.Errorf("got %q, want %q", &out, want)
 		}
