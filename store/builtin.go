@@ -2,7 +2,7 @@ package store
 
 import "github.com/raftarium/raftarium/internal/logstore"
 
-// This file gives programs the two stores that a server has built in. Their implementation, and
+// This file exports the two built-in stores. Their implementation, and
 // what only the server and its commands need, is in internal/logstore.
 
 // File is the store in a data directory. Only one process at a time can open it. It is a Store, a
@@ -38,7 +38,7 @@ func NewMemory() *Memory { return logstore.NewMemory() }
 type Identity = logstore.Identity
 
 // Report is what was found when a data directory was opened. Doubtful is set if a torn tail was cut
-// from the log, and Notes has sentences for the operator.
+// from the log, and Notes has messages to log.
 type Report = logstore.Report
 
 // DamageError reports that synced data is corrupt. File and Offset say where, and Found says what

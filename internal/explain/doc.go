@@ -17,8 +17,8 @@
 //  5. Package status defines when each kind of statement is true, and its text.
 //
 // Package condition declares the kinds of problem that the first, fourth and fifth of these name.
-// Package eventtext words single events, and package eventicon names their icons.
-// Package labels gives servers, indexes and terms the numbers that the analysis board has for them.
+// Package eventtext describes single events, and package eventicon names their icons.
+// Package labels maps servers, indexes and terms to those typed on the analysis board.
 // Package history stores a live cluster's important events, and groups them into episodes.
 // Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.

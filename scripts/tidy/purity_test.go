@@ -58,8 +58,8 @@ func TestPurity(t *testing.T) {
 	}
 }
 
-// TestDeterminism holds what a run's being a function of its seed rests on: in those folders nobody
-// ranges over a map, uses a floating-point number, or changes a package variable.
+// TestDeterminism checks that no code in the deterministic folders ranges over a map, uses a
+// floating-point number or changes a package variable. A run could then differ for the same seed.
 func TestDeterminism(t *testing.T) {
 	l := newLoader(t, func(p pkg) bool {
 		return inPackages(t, p.name(), deterministic...) &&

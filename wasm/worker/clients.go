@@ -12,8 +12,8 @@ import (
 var verdicts = [...]string{livelinear.Holds: "holds", livelinear.Broken: "broken",
 	livelinear.Open: "open"}
 
-// judge takes what clients were told since the last time (livelinear.Batch) and tells the page what
-// that comes to. Any program does it, so that the page has one for it already.
+// judge checks the responses that clients have received since the last call (livelinear.Batch), and
+// sends the verdict to the page. Any program does it, so that the page has one for it already.
 func (w *Worker) judge(batch js.Value) {
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false) // this program may also write recordings and exports

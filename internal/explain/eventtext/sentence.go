@@ -106,7 +106,8 @@ func Subject(ev *trace.Event) raft.NodeID {
 // for Sentence. If the sentence omits its reason, the line also omits the section of that rule.
 func Line(ev *trace.Event, s *trace.State, v Voice) string {
 	text, section := Sentence(ev, s, v)
-	if v.Bug != "" {
+	if d, ok := ev.Body.(trace.Decided); ok && v.Distrusts(&d.Note) {
+		// Some of these sentences have no reason to omit, and keep their section.
 		v.Bug = ""
 		if withReason, _ := Sentence(ev, s, v); withReason != text {
 			section = ""

@@ -22,7 +22,8 @@ func sent(s *trace.State, ev *trace.Event, m *trace.Sent) {
 		SentAt: ev.At, Due: m.Due})
 }
 
-// FindFlight gives the place of a flight; -1 for none. N tells flights apart best.
+// FindFlight returns the index of a message in s.Flights, or -1. It compares N first, because that
+// field differs most often.
 func FindFlight(s *trace.State, msg trace.EventID, cp uint32) int {
 	for i := range s.Flights {
 		f := &s.Flights[i]

@@ -35,6 +35,8 @@ func newOptions(build string) *options {
 // register defines the flags on cmd, and binds them to o.
 func (o *options) register(cmd *cobra.Command) {
 	f, c := cmd.Flags(), &o.cfg
+
+	// Members and Raft.
 	f.Var((*cmdflag.ID)(&c.ID), "id", "`id` of this server, one of those in --peers or --joined")
 	f.StringVar(&o.peers, "peers", "", "the `servers` that the cluster started with, e.g. "+
 		"1=host:port,2=host:port; write 2= for one that was removed permanently")
@@ -46,6 +48,8 @@ func (o *options) register(cmd *cobra.Command) {
 	f.StringVar(&o.cluster, "cluster", "", "`UUID` of the cluster, e.g. from uuidgen")
 	f.StringVar(&c.Listen, "listen", "",
 		"`host:port` to listen on; without it, this server's address in --peers or --joined")
+
+	// Storage and the state machine.
 	f.StringVar(&c.Dir, "data", "", "`directory` for this server's data; needed with --store file")
 	cmdflag.Store(cmd, &c.Store)
 	f.Uint64Var(&c.Memory, "memory-bytes", store.DefaultMemory, "`bytes` that --store memory may "+
@@ -53,6 +57,8 @@ func (o *options) register(cmd *cobra.Command) {
 	cmdflag.Machine(cmd, &c.Machine)
 	cmdflag.Groups(cmd, &c.Groups)
 	cmdflag.Retain(cmd, &c.RetainBytes, &c.RetainAge)
+
+	// Credentials and TLS.
 	f.StringVar(&c.SecretFile, "secret-file", "", "`file` with the secret that all servers share")
 	f.StringVar(&c.TokenFile, "token-file", "", "`file` with the token that clients and "+
 		"administrators must send; optional only on loopback")
@@ -66,12 +72,16 @@ func (o *options) register(cmd *cobra.Command) {
 		"certificate signed by the CA in --tls-ca")
 	f.BoolVar(&c.AllowPlaintext, "allow-plaintext", false, "allow addresses other than loopback "+
 		"without TLS; the token and all values then cross the network unencrypted")
+
+	// Access from the web UI, and logging.
 	f.BoolVar(&c.AllowFaults, "allow-faults", false, "allow holders of the token to cut links, "+
 		"force elections and take snapshots")
 	f.BoolVar(&c.Withhold, "withhold-values", false, "hide values from the web UI and other "+
 		"event subscribers; keys stay visible")
 	cmdflag.Allow(cmd, &c.AllowHosts, &c.AllowOrigins)
 	cmdflag.LogLevel(cmd, &o.logLevel, "info")
+
+	// Hidden flags, which 'raftarium run' passes to its servers.
 	f.BoolVar(&o.withParent, "with-parent", false, "stop when standard input is closed")
 	f.Var((*cmdflag.IDs)(&c.Cut.To), "cut", "`ids` of servers to which nothing is sent until an "+
 		"administrator heals the links")

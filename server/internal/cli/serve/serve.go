@@ -72,9 +72,11 @@ func (o *options) run(out io.Writer) error {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
 	context.AfterFunc(ctx, stop) // a second Ctrl-C ends the process at once
+
 	hangup := make(chan os.Signal, 1)
 	signal.Notify(hangup, syscall.SIGHUP)
 	defer signal.Stop(hangup)
+
 	var cfg server.Config
 	var err error
 	configured := make(chan struct{})
@@ -90,6 +92,7 @@ func (o *options) run(out io.Writer) error {
 	if err != nil {
 		return err
 	}
+
 	if o.cfg.Dir != "" {
 		if err := unfinished.Check(logstore.ReadOnly(), o.cfg.Dir); err != nil {
 			return err
@@ -100,6 +103,7 @@ func (o *options) run(out io.Writer) error {
 			return err
 		}
 	}
+
 	s, err := server.New(cfg)
 	if err != nil {
 		// New has only looked at the configuration.
@@ -107,6 +111,7 @@ func (o *options) run(out io.Writer) error {
 	}
 	// The entry of 'raftarium run' forwards requests with the keys of the URLs that it has printed.
 	s.Guard().Keys = o.withParent && o.requireToken
+
 	if !o.withParent {
 		o.logAttachCommand(&cfg)
 		warnOfOtherPort(&cfg)
@@ -115,12 +120,14 @@ func (o *options) run(out io.Writer) error {
 		cfg.Log.Warn("connections are not encrypted, as --allow-plaintext permits: the token and " +
 			"all values cross the network in plain text")
 	}
+
 	if err := registerAll(s, cfg); err != nil {
 		return err
 	}
 	if o.withParent {
 		ctx = untilEOF(ctx, os.Stdin)
 	}
+
 	setGCPercent()
 	if err := s.Start(ctx); errors.Is(err, context.Canceled) {
 		return nil // the user interrupted the startup
@@ -131,6 +138,7 @@ func (o *options) run(out io.Writer) error {
 		fmt.Fprintf(out, "%v is listening on %s; try /v1/status\n", cfg.ID,
 			(tlsconfig.Config)(s.TLS()).URL(s.Addr().String(), ""))
 	}
+
 	failed := o.wait(ctx, s, cfg.Log.With("node", cfg.ID.String()), hangup)
 	stop()
 	ending, cancel := context.WithTimeout(context.Background(), shutdownTime)
@@ -176,6 +184,7 @@ func withAdvice(err error, dir string) error {
 		return fmt.Errorf("--data %s: %w; give this user write access, or set --data to a "+
 			"writable directory and move any existing data there", dir, err)
 	}
+
 	what := hints.Listen(err, "stop it, or give this server another address in --peers, on all "+
 		"servers; a new server with copied settings needs its own --id, --joined and any --listen")
 	if hints.NotLocal(err) {
@@ -187,8 +196,7 @@ func withAdvice(err error, dir string) error {
 	return err
 }
 
-// registerAll gives the server its state machine, its handlers and its view for visitors, in the
-// order of DLedger's server.
+// registerAll registers the state machine, the hub and the handlers.
 func registerAll(s *server.Server, cfg server.Config) error {
 	m, err := machine.New(cfg.Machine)
 	if err != nil {
