@@ -15,17 +15,17 @@ const defaultShutdownTimeout = 30 * time.Second
 
 // Shutdown stops the server in these steps:
 //
-//   - New requests are refused, also those for mounted handlers. The context of a
-//     mounted handler is canceled as soon as it has sent a part of its response, so that streams
-//     end. Other mounted handlers are canceled after Config.Timeout, or after half of the time
-//     until the deadline if that is shorter.
-//   - Leadership is handed over. If no other server can take it, the server keeps it
-//     while handlers are running.
-//   - Shutdown waits for the running handlers. As long as there is one, Propose and Read
-//     work, through the new leader. Then Raft stops, the port is closed, and Shutdown waits for the
+//   - New requests are refused, also those for mounted handlers. The context of a mounted handler
+//     is canceled as soon as it has sent a part of its response, so that streams end. Other mounted
+//     handlers are canceled after Config.Timeout, or after half of the time until the deadline if
+//     that is shorter.
+//   - Leadership is handed over. If no other server can take it, the server keeps it while handlers
+//     are running.
+//   - Shutdown waits for the running handlers. As long as there is one, Propose and Read work,
+//     through the new leader. Then Raft stops, the port is closed, and Shutdown waits for the
 //     leadership listeners.
-//   - Shutdown waits for the store and the state machine, and releases the clones and
-//     views that it has taken (see machine.CloneReleaser and machine.ReleasingViewer).
+//   - Shutdown waits for the store and the state machine, and releases the clones and views that it
+//     has taken (see machine.CloneReleaser and machine.ReleasingViewer).
 //   - The store is closed, but never during a call to it.
 //
 // Propose and Read keep waiting through a handover or an election. They fail once the server has

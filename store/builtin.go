@@ -2,8 +2,8 @@ package store
 
 import "github.com/raftarium/raftarium/internal/logstore"
 
-// This file exports the two built-in stores. Their implementation, and
-// what only the server and its commands need, is in internal/logstore.
+// This file exports the two built-in stores. Their implementation, and what only the server and its
+// commands need, is in internal/logstore.
 
 // File is the store in a data directory. Only one process at a time can open it. It is a Store, a
 // Streamer and a Receiver. Its method Report returns what was found when it was opened.

@@ -36,9 +36,9 @@ var (
 //
 // The first error of Write or SaveSnapshot that comes from the disk poisons the store: that call
 // and all later ones of whatever kind (but Close) return it. The node must stop, as nobody knows
-// what is on the disk. A Write that
-// contradicts what is saved (a gap in the log, a cut below the base, a snapshot whose bytes are not
-// what its ref says) poisons likewise, with ErrMisuse: it is a broken node.
+// what is on the disk. A Write that contradicts what is saved (a gap in the log, a cut below the
+// base, a snapshot whose bytes are not what its ref says) poisons likewise, with ErrMisuse: it is a
+// broken node.
 //
 // Package storetest checks an implementation.
 //

@@ -130,8 +130,7 @@ func groupsAddCommand() *cobra.Command {
 	a.flags(cmd)
 	_ = cmd.Flags().MarkHidden("group") // --group has no effect on this command
 	cmdflag.Choice(cmd, &machine, "machine", "", cmdflag.Machines,
-		"the group's state machine; by default "+
-			"the same as the first group's")
+		"the group's state machine; by default the same as the first group's")
 	cmd.Flags().BoolVar(&isNew, "new", false, "confirm that no server, including removed ones, "+
 		"has data of the group; use it only if 'raftarium status' asks for it")
 	return cmd

@@ -102,8 +102,7 @@ func (o *runOptions) check() error {
 	o.cfg.Listen = listen
 	o.cfg.TLSCert, o.cfg.TLSKey = o.files.Cert, o.files.Key
 	errs := []error{err, credentialflag.CheckKeyPair(&o.files),
-		cmdflag.CheckAllowed(o.cfg.AllowHosts,
-			o.cfg.AllowOrigins),
+		cmdflag.CheckAllowed(o.cfg.AllowHosts, o.cfg.AllowOrigins),
 		cmdflag.CheckRetain(o.cfg.Machine, o.cfg.RetainBytes, o.cfg.RetainAge), o.timeouts.Check(),
 		cmdflag.CheckGrace(o.cfg.RotationGrace)}
 	if o.cfg.Dir == "" {
@@ -117,14 +116,15 @@ func (o *runOptions) check() error {
 		return errors.Join(append(errs,
 			exit.Usagef("--nodes %d: a local cluster has 1 to 9 nodes", o.cfg.Nodes))...)
 	}
-	return errors.Join(append(errs, cmdflag.CheckPreferred(o.cfg.Preferred,
-		func(id raft.NodeID) error {
-			if int(id) > o.cfg.Nodes {
-				return fmt.Errorf("%v is not a node: the cluster starts with S1 to S%d", id,
-					o.cfg.Nodes)
-			}
-			return nil
-		}))...)
+
+	checkMember := func(id raft.NodeID) error {
+		if int(id) > o.cfg.Nodes {
+			return fmt.Errorf("%v is not a node: the cluster starts with S1 to S%d", id,
+				o.cfg.Nodes)
+		}
+		return nil
+	}
+	return errors.Join(append(errs, cmdflag.CheckPreferred(o.cfg.Preferred, checkMember))...)
 }
 
 func (o *runOptions) run(out io.Writer) error {
