@@ -38,7 +38,7 @@ func NewMemory() *Memory { return logstore.NewMemory() }
 type Identity = logstore.Identity
 
 // Report is what was found when a data directory was opened. Doubtful is set if a torn tail was cut
-// from the log, and Notes has messages to log.
+// from the log, and Notes tells the operator what was cut, ignored or removed.
 type Report = logstore.Report
 
 // DamageError reports that synced data is corrupt. File and Offset say where, and Found says what

@@ -18,7 +18,7 @@
 //
 // Package condition declares the kinds of problem that the first, fourth and fifth of these name.
 // Package eventtext describes single events, and package eventicon names their icons.
-// Package labels maps servers, indexes and terms to those typed on the analysis board.
+// Package labels restores the server names and numbers that a visitor typed on the analysis board.
 // Package history stores a live cluster's important events, and groups them into episodes.
 // Package sequence arranges events as a sequence diagram, and package mermaid writes one as text.
 // Package internal/testenv/statustest checks the statements against the simulator.

@@ -59,7 +59,8 @@ func TestPurity(t *testing.T) {
 }
 
 // TestDeterminism checks that no code in the deterministic folders ranges over a map, uses a
-// floating-point number or changes a package variable. A run could then differ for the same seed.
+// floating-point number or changes a package variable. Each of these could make two runs with the
+// same seed differ.
 func TestDeterminism(t *testing.T) {
 	l := newLoader(t, func(p pkg) bool {
 		return inPackages(t, p.name(), deterministic...) &&

@@ -13,7 +13,8 @@ var verdicts = [...]string{livelinear.Holds: "holds", livelinear.Broken: "broken
 	livelinear.Open: "open"}
 
 // judge checks the responses that clients have received since the last call (livelinear.Batch), and
-// sends the verdict to the page. Any program does it, so that the page has one for it already.
+// sends the verdict to the page. Every worker program includes this check, so the page need not
+// download another program for it.
 func (w *Worker) judge(batch js.Value) {
 	verbatim.SetEnabled(true)
 	defer verbatim.SetEnabled(false) // this program may also write recordings and exports

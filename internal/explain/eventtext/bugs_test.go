@@ -47,6 +47,28 @@ func TestOnlyTheReasonThatCitesTheDisabledRuleIsRemoved(t *testing.T) {
 	}
 }
 
+func TestALineLosesItsSectionOnlyWithItsReason(t *testing.T) {
+	state := trace.State{Nodes: []trace.NodeState{
+		{ID: 1, Known: true, Alive: true, Role: raft.PreCandidate},
+		{ID: 2, Known: true, Alive: true, Role: raft.Follower},
+	}}
+	for _, test := range []struct {
+		bug  string
+		pre  bool
+		want string
+	}{
+		{"", true, "would vote for S1 in term 2: both logs are empty (thesis 9.6)"},
+		{"log-not-compared", true, "would vote for S1 in term 2"},
+		{"log-not-compared", false, "votes for S1, its first vote in term 2 (5.2)"},
+	} {
+		note := raft.Note{Kind: raft.NoteVoteGranted, Pre: test.pre, Peer: 1, Term: 2}
+		ev := trace.Event{ID: trace.EventID{Node: 2}, Body: trace.Decided{Note: note}}
+		if got, want := Line(&ev, &state, Voice{Bug: test.bug}), "  0.000 s  S2  "+test.want; got != want {
+			t.Errorf("bug %q: got %q, want %q", test.bug, got, want)
+		}
+	}
+}
+
 // No sentence of a distrusted decision has a reason, whatever the server's role.
 func TestEveryListedDecisionLosesItsReason(t *testing.T) {
 	for _, row := range unexplained {

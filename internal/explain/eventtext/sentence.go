@@ -107,7 +107,8 @@ func Subject(ev *trace.Event) raft.NodeID {
 func Line(ev *trace.Event, s *trace.State, v Voice) string {
 	text, section := Sentence(ev, s, v)
 	if d, ok := ev.Body.(trace.Decided); ok && v.Distrusts(&d.Note) {
-		// Some of these sentences have no reason to omit, and keep their section.
+		// A sentence that never states a reason is the same with and without the bug. It keeps its
+		// reference to the Raft paper.
 		v.Bug = ""
 		if withReason, _ := Sentence(ev, s, v); withReason != text {
 			section = ""

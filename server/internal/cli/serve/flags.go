@@ -73,7 +73,7 @@ func (o *options) register(cmd *cobra.Command) {
 	f.BoolVar(&c.AllowPlaintext, "allow-plaintext", false, "allow addresses other than loopback "+
 		"without TLS; the token and all values then cross the network unencrypted")
 
-	// Access from the web UI, and logging.
+	// Fault injection, access and logging.
 	f.BoolVar(&c.AllowFaults, "allow-faults", false, "allow holders of the token to cut links, "+
 		"force elections and take snapshots")
 	f.BoolVar(&c.Withhold, "withhold-values", false, "hide values from the web UI and other "+

@@ -40,9 +40,10 @@ func (s *Service) Entry(ctx context.Context, i raft.Index) (Place, []byte, error
 	return at, e.Data, err
 }
 
-// Bytes reads up to size bytes of the committed ledger entries, from the byte position pos. It
-// returns the place of the first byte, which is after pos if a membership change is there. Like
-// Entry, it contacts the leader only if the data is not committed on this server yet.
+// Bytes reads at most min(size, machine.MaxValue) bytes of the committed ledger entries, from the
+// byte position pos. It returns the place of the first byte. Membership changes occupy byte
+// positions but are skipped, so that place may be after pos. Like Entry, it contacts the leader
+// only if the data is not committed on this server yet.
 func (s *Service) Bytes(ctx context.Context, pos, size uint64) (Place, []byte, error) {
 	var data []byte
 	what := "position " + strconv.FormatUint(pos, 10)
