@@ -128,8 +128,11 @@ func (osFS) Lock(name string) (io.Closer, error) {
 		_ = f.Close() // nothing was written to it
 		return nil, err
 	}
-	return f, nil
+	return lockedFile{f}, nil
 }
+
+// lockedFile holds a lock until it is closed.
+type lockedFile struct{ file *os.File }
 
 func (f osFile) Size() (int64, error) {
 	info, err := f.Stat()
@@ -161,7 +164,7 @@ func (readFS) Lock(name string) (io.Closer, error) {
 		_ = f.Close() // it was only read
 		return nil, err
 	}
-	return f, nil
+	return lockedFile{f}, nil
 }
 
 // List finds nothing in a directory that is not there: a store would make it.

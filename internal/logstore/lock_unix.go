@@ -37,6 +37,12 @@ func flock(f *os.File) error {
 // flockShared takes a file together with others who only look.
 func flockShared(f *os.File) error { return tryLock(f, syscall.LOCK_SH) }
 
+// Close releases the lock. Closing the file is not enough: a child process that another goroutine
+// has just forked shares the lock until its exec.
+func (l lockedFile) Close() error {
+	return errors.Join(tryLock(l.file, syscall.LOCK_UN), l.file.Close())
+}
+
 func tryLock(f *os.File, how int) error {
 	err := syscall.Flock(int(f.Fd()), how|syscall.LOCK_NB)
 	if errors.Is(err, syscall.EWOULDBLOCK) {
