@@ -15,8 +15,9 @@ import (
 
 // event is a line of 'go test -json'.
 type event struct {
-	Action, Package, Test, Output string
-	Elapsed                       float64
+	Action, Package, Test string
+	Output, OutputType    string
+	Elapsed               float64
 }
 
 // report prints the progress of 'go test -json': a line for each package, and the output of each
@@ -71,6 +72,9 @@ func (r *report) add(line []byte) (progress bool) {
 		if !strings.HasPrefix(ev.Output, "=== ") {
 			tests[ev.Test] = append(tests[ev.Test], ev.Output)
 		}
+		if ev.OutputType == "error" {
+			r.summary.keepError(name+" "+ev.Test, ev.Output)
+		}
 		return false
 	case "pass", "fail", "skip":
 		if ev.Test == "" {
@@ -90,7 +94,6 @@ func (r *report) endTest(pkg string, ev event) {
 		r.summary.skip(pkg+" "+ev.Test, skipReason(output))
 	case ev.Action == "fail":
 		r.print(output...)
-		r.summary.keepMessages(output)
 		if topLevel {
 			r.summary.failed = append(r.summary.failed, pkg+" "+ev.Test)
 		}

@@ -20,6 +20,9 @@ var intendedSkips = []string{
 	"the page plays these links with the engine of version 4, as a test in scripts/e2e shows",
 }
 
+// maxErrors is how many errors of one test the summary repeats.
+const maxErrors = 3
+
 // logLine matches the "file:line: " prefix of a test's log message, such as "    a_test.go:12: ".
 var logLine = regexp.MustCompile(`^\s+\S+\.go:\d+: `)
 
@@ -39,7 +42,9 @@ type summary struct {
 	failed   []string            // "PACKAGE TEST", or only the package
 	skipped  map[string][]string // the same, by reason; without intended skips
 	ran      map[string]bool     // "PACKAGE TEST" of the top-level tests that have passed
-	messages []string            // the last messages of each failed test
+
+	errors      []string       // the first line of each error, up to maxErrors for each test
+	errorCounts map[string]int // by "PACKAGE TEST"
 
 	fullCommand  string         // runs what -short leaves out; empty in a suite without -short
 	everyPackage bool           // -short must leave each package at least one test
@@ -51,7 +56,7 @@ type summary struct {
 
 func newSummary() *summary {
 	return &summary{skipped: map[string][]string{}, passed: map[string]int{},
-		slow: map[string]int{}, ran: map[string]bool{}}
+		slow: map[string]int{}, ran: map[string]bool{}, errorCounts: map[string]int{}}
 }
 
 func (s *summary) skip(test, reason string) {
@@ -83,13 +88,13 @@ func total(counts map[string]int) (sum int) {
 	return sum
 }
 
-// keepMessages retains the last messages of a failed test for the summary. In the test's own output
-// they are often buried under the logs of its servers.
-func (s *summary) keepMessages(output []string) {
-	messages := slices.DeleteFunc(slices.Clone(output), func(line string) bool {
-		return !logLine.MatchString(line)
-	})
-	s.messages = append(s.messages, messages[max(0, len(messages)-3):]...)
+// keepError retains the first errors of a test for the summary. In the test's own output they are
+// often buried under the logs of its servers.
+func (s *summary) keepError(test, line string) {
+	s.errorCounts[test]++
+	if s.errorCounts[test] <= maxErrors {
+		s.errors = append(s.errors, line)
+	}
 }
 
 // failPackage records that a package failed, unless one of its tests is already recorded.
@@ -126,7 +131,7 @@ func (s *summary) print(w io.Writer, elapsed string, forbidSkips bool) (passed b
 	switch {
 	case len(s.failed) > 0:
 		fmt.Fprintf(w, "FAILED, with the details above:\n  %s\n", strings.Join(s.failed, "\n  "))
-		fmt.Fprint(w, strings.Join(s.messages, ""))
+		fmt.Fprint(w, strings.Join(s.errors, ""))
 	case s.everyPackage && len(s.untested()) > 0:
 		fmt.Fprintf(w, "FAILED because -short skips every test of %s. Keep at least one.\n",
 			strings.Join(s.untested(), ", "))
