@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"log"
 	"log/slog"
-	"net"
 	"net/http"
 
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/server/internal/auth/hmacauth"
 	"github.com/raftarium/raftarium/server/internal/events/describe"
@@ -113,8 +113,7 @@ func (s *Server) startDescriber() {
 
 func (s *Server) listen(ctx context.Context) (err error) {
 	if s.listener == nil {
-		var lc net.ListenConfig
-		if s.listener, err = lc.Listen(ctx, "tcp", s.cfg.Listen); err != nil {
+		if s.listener, err = tcplisten.ListenContext(ctx, s.cfg.Listen); err != nil {
 			return fmt.Errorf("listening on %s: %w", s.cfg.Listen, err)
 		}
 	}

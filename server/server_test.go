@@ -5,7 +5,6 @@ import (
 	"errors"
 	"flag"
 	"fmt"
-	"net"
 	"net/http"
 	"slices"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"go.uber.org/goleak"
 
 	"github.com/raftarium/raftarium/internal/testenv"
+	"github.com/raftarium/raftarium/internal/testenv/ports"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/machine"
 	"github.com/raftarium/raftarium/server"
@@ -266,15 +266,7 @@ func TestStepsDoWhatTheySay(t *testing.T) {
 	}
 	for _, o := range observers {
 		*c = *newCluster(t, 0, func(cfg *server.Config) { *cfg.Observer() = o })
-		c.members[1] = "127.0.0.1:0"
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			t.Fatal(err)
-		}
-		c.members[1] = l.Addr().String()
-		if err := l.Close(); err != nil { // it listens itself
-			t.Fatal(err)
-		}
+		c.members[1] = ports.MustReserve(t, 1)[0] // the server opens the port itself
 		s, err := server.New(c.config(1))
 		if err != nil {
 			t.Fatal(err)

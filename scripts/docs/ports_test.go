@@ -3,11 +3,12 @@ package docs
 import (
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"regexp"
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 )
 
 // ports maps the addresses in a page's commands to free loopback ports, and maps them back in the
@@ -61,7 +62,7 @@ func unused(t *testing.T) string {
 	t.Helper()
 	for range 100 {
 		at := fmt.Sprintf("127.0.0.1:%d", firstPort+lastPort.Add(1)%portCount)
-		if l, err := net.Listen("tcp", at); err == nil {
+		if l, err := tcplisten.Listen(at); err == nil {
 			_ = l.Close()
 			return at
 		}

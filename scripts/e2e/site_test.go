@@ -3,7 +3,6 @@ package e2e
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"net/http"
 	"os"
 	"os/exec"
@@ -15,6 +14,7 @@ import (
 
 	"github.com/chromedp/chromedp"
 
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/internal/testenv"
 )
 
@@ -81,7 +81,7 @@ type host struct {
 
 func (h *host) start(dir string) {
 	h.t.Helper()
-	l, err := net.Listen("tcp", h.addr)
+	l, err := tcplisten.Listen(h.addr)
 	if err != nil {
 		h.t.Fatal(err)
 	}

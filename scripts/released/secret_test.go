@@ -1,7 +1,6 @@
 package released
 
 import (
-	"net"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -9,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/scripts/internal/harness"
 	"github.com/raftarium/raftarium/scripts/internal/relay"
@@ -130,7 +130,7 @@ func TestAnImpostorDoesNotGetTheSecretAfterAnUpgradeOrADowngrade(t *testing.T) {
 // challenge listens at the address of S2. It reports whether that server has received the secret.
 func (c *cluster) sendsSecretToImpostor(program string) (sent bool) {
 	c.t.Helper()
-	l, err := net.Listen("tcp", c.addresses[1])
+	l, err := tcplisten.Listen(c.addresses[1])
 	if err != nil {
 		c.t.Fatal(err)
 	}

@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"math"
 	"math/big"
-	"net"
+
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 )
 
 // FreeAddresses returns n addresses on 127.0.0.1 whose ports are free. The ports are below the
@@ -17,7 +18,7 @@ func FreeAddresses(n int) ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
-		l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", 11000+port.Int64()))
+		l, err := tcplisten.Listen(fmt.Sprintf("127.0.0.1:%d", 11000+port.Int64()))
 		if err != nil {
 			continue
 		}
@@ -48,7 +49,7 @@ func (p Ports) Addresses(offset, n int) ([]string, error) {
 	found := make([]string, n)
 	for i := range found {
 		found[i] = fmt.Sprintf("127.0.0.1:%d", first+i)
-		l, err := net.Listen("tcp", found[i])
+		l, err := tcplisten.Listen(found[i])
 		if err != nil {
 			return nil, fmt.Errorf("--first-port %d: %w; choose a range of free ports that does "+
 				"not include the port of --listen", p, err)

@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
-	"runtime"
 	"sync"
-	"syscall"
+
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 )
 
 // The ports are below the range from which the kernel assigns ephemeral ports.
@@ -52,17 +52,11 @@ func MustReserve(t interface{ Fatal(...any) }, n int) []string {
 
 // reserve reserves an address, and reports whether it was available.
 func reserve(address string) bool {
-	if runtime.GOOS == "linux" { // on other systems net.Listen may take this lock itself
-		// Block forks while the port is probed. A child forked at that moment would inherit the
-		// listening socket and hold the port until it calls exec.
-		syscall.ForkLock.RLock()
-		defer syscall.ForkLock.RUnlock()
-	}
 	marker, err := net.ListenPacket("udp", address)
 	if err != nil {
 		return false
 	}
 	reservations.Store(address, marker)
-	l, err := net.Listen("tcp", address)
+	l, err := tcplisten.Listen(address)
 	return err == nil && l.Close() == nil
 }

@@ -28,7 +28,7 @@ func TestPasses(t *testing.T) { t.Log("noise") }
 func TestSkips(t *testing.T)  { t.Skip("needs a tool") }
 func TestDraws(t *testing.T)  { t.Log("first"); t.Skip("only with -pictures") }
 func TestFails(t *testing.T)  { t.Error("wrong answer") }
-func TestBuries(t *testing.T) {
+func TestLogsAfterError(t *testing.T) {
 	t.Error("the cause")
 	t.Log("the log of S1")
 	t.Log("the log of S2")
@@ -68,8 +68,8 @@ func TestResultsAreReported(t *testing.T) {
 		{"-run=Passes|Draws", true, maxStall, true, []string{"No test failed."}},
 		{"-run=Passes|Fails", false, maxStall, false, []string{"wrong answer",
 			"above:\n  sample TestFails\n    a_test.go:"}},
-		{"-run=Buries", false, maxStall, false, []string{
-			"above:\n  sample TestBuries\n    a_test.go:13: the cause\n"}},
+		{"-run=LogsAfterError", false, maxStall, false, []string{
+			"above:\n  sample TestLogsAfterError\n    a_test.go:13: the cause\n"}},
 		{"-run=Panics", false, maxStall, false, []string{"panic: broken", "above:\n  sample"}},
 		{"./broken", false, maxStall, false, []string{"undefined: missing", "above:\n  sample/broken\n"}},
 		{"-run=Hangs", false, time.Second, false, []string{"UNFINISHED: TestHangs", "no test has started or ended"}},

@@ -88,7 +88,7 @@ func total(counts map[string]int) (sum int) {
 	return sum
 }
 
-// keepError retains the first errors of a test for the summary. In the test's own output they are
+// keepError saves the first line of an error for the summary. In the test's own output, errors are
 // often buried under the logs of its servers.
 func (s *summary) keepError(test, line string) {
 	s.errorCounts[test]++

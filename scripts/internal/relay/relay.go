@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/raft"
 )
 
@@ -44,7 +45,7 @@ func New(sender func(head []byte) raft.NodeID) *Network {
 // server with ID to. Closing the returned listener refuses new connections but leaves existing ones
 // open.
 func (n *Network) Listen(to raft.NodeID, address, target string) (net.Listener, error) {
-	l, err := net.Listen("tcp", address)
+	l, err := tcplisten.Listen(address)
 	if err != nil {
 		return nil, fmt.Errorf("starting the relay of %v: %w", to, err)
 	}

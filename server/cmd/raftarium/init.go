@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"net"
 	"path/filepath"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/exit"
 	"github.com/raftarium/raftarium/internal/system/hints"
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/server/internal/cli/cmdflag"
 	"github.com/raftarium/raftarium/server/internal/cli/console"
 	"github.com/raftarium/raftarium/server/internal/tools/admin/clusterinit"
@@ -113,7 +113,7 @@ func warnOfUnusablePorts(out io.Writer, addresses []string) {
 		if !address.Loopback(addr) {
 			continue // the server may run on another machine
 		}
-		l, err := net.Listen("tcp", addr)
+		l, err := tcplisten.Listen(addr)
 		if err == nil {
 			_ = l.Close() // nothing was accepted
 			continue

@@ -3,7 +3,6 @@ package etcdrunner
 import (
 	"errors"
 	"fmt"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/hints"
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/server/internal/tools/supervisor/rundir"
 )
 
@@ -102,7 +102,7 @@ func (d *dataDir) write() error {
 // freeClients replaces each client address whose port another process is using.
 func (d *dataDir) freeClients() error {
 	for i, at := range d.Clients {
-		l, err := net.Listen("tcp", at)
+		l, err := tcplisten.Listen(at)
 		if err == nil {
 			_ = l.Close()
 			continue

@@ -8,11 +8,11 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net"
 	"sync"
 
 	"github.com/raftarium/raftarium/internal/system/childproc"
 	"github.com/raftarium/raftarium/internal/system/hints"
+	"github.com/raftarium/raftarium/internal/system/tcplisten"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/tools/attach"
@@ -83,7 +83,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 	}
 
 	// The web UI starts last. Try its port now, before the data directory is created.
-	trial, err := net.Listen("tcp", c.cfg.Page.Listen)
+	trial, err := tcplisten.Listen(c.cfg.Page.Listen)
 	if err != nil {
 		return cmp.Or(rundir.InUse(c.cfg.Dir), hints.ListenError(c.cfg.Page.Listen, err))
 	}
@@ -136,7 +136,7 @@ func (c *Cluster) open(ports childproc.Ports) (err error) {
 // relays opens a listener on each member's advertised peer address.
 func (c *Cluster) relays() (all []attach.Relay, err error) {
 	for i, at := range c.dir.Peers {
-		l, err := net.Listen("tcp", at)
+		l, err := tcplisten.Listen(at)
 		if err != nil {
 			for _, r := range all {
 				_ = r.Listener.Close()
