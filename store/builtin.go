@@ -37,8 +37,9 @@ func NewMemory() *Memory { return logstore.NewMemory() }
 // belongs to.
 type Identity = logstore.Identity
 
-// Report is what was found when a data directory was opened. Doubtful is set if a torn tail was cut
-// from the log, and Notes tells the operator what was cut, ignored or removed.
+// Report describes the recovery of a data directory when it was opened. Doubtful is set if a torn
+// tail was truncated from the log. Notes contains a log message for each piece of data that was
+// truncated, ignored or removed.
 type Report = logstore.Report
 
 // DamageError reports that synced data is corrupt. File and Offset say where, and Found says what

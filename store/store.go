@@ -25,7 +25,7 @@ var (
 	// ErrMisuse is returned for a call that contradicts the saved data, or itself. The caller is at
 	// fault, not the disk.
 	ErrMisuse = logstore.ErrMisuse
-	// ErrFull is returned if the disk is full, or if a Memory has reached its size limit.
+	// ErrFull is returned if the disk is full, or if the memory store has reached its size limit.
 	ErrFull = logstore.ErrFull
 	// ErrHeld is returned by FS.Lock for a file that another process has locked.
 	ErrHeld = logstore.ErrHeld

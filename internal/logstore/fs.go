@@ -131,8 +131,8 @@ func (osFS) Lock(name string) (io.Closer, error) {
 	return lockedFile{f}, nil
 }
 
-// lockedFile holds a lock until it is closed.
-type lockedFile struct{ file *os.File }
+// lockedFile is a lock file whose Close releases the lock. Close is overridden on Unix.
+type lockedFile struct{ *os.File }
 
 func (f osFile) Size() (int64, error) {
 	info, err := f.Stat()

@@ -9,5 +9,3 @@ func flock(*os.File) error { return nil }
 
 // flockShared does nothing either.
 func flockShared(*os.File) error { return nil }
-
-func (l lockedFile) Close() error { return l.file.Close() }

@@ -40,7 +40,7 @@ func flockShared(f *os.File) error { return tryLock(f, syscall.LOCK_SH) }
 // Close releases the lock. Closing the file is not enough: a child process that another goroutine
 // has just forked shares the lock until its exec.
 func (l lockedFile) Close() error {
-	return errors.Join(tryLock(l.file, syscall.LOCK_UN), l.file.Close())
+	return errors.Join(tryLock(l.File, syscall.LOCK_UN), l.File.Close())
 }
 
 func tryLock(f *os.File, how int) error {

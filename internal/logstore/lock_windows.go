@@ -13,9 +13,6 @@ func flock(f *os.File) error { return lockFile(f, windows.LOCKFILE_EXCLUSIVE_LOC
 // flockShared takes a shared lock on f, for read-only access.
 func flockShared(f *os.File) error { return lockFile(f, 0) }
 
-// Close releases the lock. Child processes do not inherit the handle.
-func (l lockedFile) Close() error { return l.file.Close() }
-
 func lockFile(f *os.File, how uint32) error {
 	err := windows.LockFileEx(windows.Handle(f.Fd()), how|windows.LOCKFILE_FAIL_IMMEDIATELY,
 		0, 1, 0, &windows.Overlapped{})

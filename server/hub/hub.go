@@ -1,6 +1,6 @@
 // Package hub streams the events of a whole cluster to viewers, such as the web UI and 'raftarium
 // attach'. A hub merges the events of all servers into one order, and checks Raft's properties. A
-// viewer that is too slow skips events, and is told how many. It never slows a server.
+// slow viewer never blocks a server: the hub drops events for it, and reports how many.
 //
 // Most programs need only [Mount]. [New] starts a hub that you serve yourself, for example in a
 // process that is not a server.

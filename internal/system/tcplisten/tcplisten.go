@@ -2,8 +2,8 @@
 //
 // A child process has a copy of every descriptor from its fork until its exec. If one goroutine
 // closes a listener from net.Listen while another starts a process, that copy keeps listening, and
-// the next listener on the port fails with "address already in use". Use this package wherever a
-// port is closed and then used again, for example to check that it is free.
+// the next listener on the port fails with "address already in use". Use this package for a
+// listener whose port will be reused. The next listener must set SO_REUSEADDR, as Go's do.
 package tcplisten
 
 import (
@@ -11,8 +11,8 @@ import (
 	"net"
 )
 
-// Listen is like net.Listen for TCP. On Linux, closing the listener also stops every copy of its
-// descriptor from listening. On other systems, it is an ordinary listener.
+// Listen is like net.Listen for TCP. On Linux, Close also shuts the socket down, so that it stops
+// listening even if a child process has inherited it.
 func Listen(address string) (net.Listener, error) {
 	return ListenContext(context.Background(), address)
 }

@@ -10,9 +10,9 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"runtime"
 	"sync"
-
-	"github.com/raftarium/raftarium/internal/system/tcplisten"
+	"syscall"
 )
 
 // The ports are below the range from which the kernel assigns ephemeral ports.
@@ -52,11 +52,18 @@ func MustReserve(t interface{ Fatal(...any) }, n int) []string {
 
 // reserve reserves an address, and reports whether it was available.
 func reserve(address string) bool {
+	if runtime.GOOS == "linux" { // on other systems net.Listen may take this lock itself
+		// Block forks while the port is probed. A child forked at that moment would inherit the
+		// listening socket and hold the port until it calls exec. Package tcplisten is not enough
+		// here, because it frees the port only for programs that set SO_REUSEADDR.
+		syscall.ForkLock.RLock()
+		defer syscall.ForkLock.RUnlock()
+	}
 	marker, err := net.ListenPacket("udp", address)
 	if err != nil {
 		return false
 	}
 	reservations.Store(address, marker)
-	l, err := tcplisten.Listen(address)
+	l, err := net.Listen("tcp", address)
 	return err == nil && l.Close() == nil
 }

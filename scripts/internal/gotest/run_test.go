@@ -28,6 +28,11 @@ func TestPasses(t *testing.T) { t.Log("noise") }
 func TestSkips(t *testing.T)  { t.Skip("needs a tool") }
 func TestDraws(t *testing.T)  { t.Log("first"); t.Skip("only with -pictures") }
 func TestFails(t *testing.T)  { t.Error("wrong answer") }
+func TestManyErrors(t *testing.T) {
+	for i := 1; i <= 4; i++ {
+		t.Error("error", i)
+	}
+}
 func TestLogsAfterError(t *testing.T) {
 	t.Error("the cause")
 	t.Log("the log of S1")
@@ -68,8 +73,9 @@ func TestResultsAreReported(t *testing.T) {
 		{"-run=Passes|Draws", true, maxStall, true, []string{"No test failed."}},
 		{"-run=Passes|Fails", false, maxStall, false, []string{"wrong answer",
 			"above:\n  sample TestFails\n    a_test.go:"}},
-		{"-run=LogsAfterError", false, maxStall, false, []string{
-			"above:\n  sample TestLogsAfterError\n    a_test.go:13: the cause\n"}},
+		{"-run=ManyErrors|LogsAfterError", false, maxStall, false, []string{
+			"  sample TestLogsAfterError\n    a_test.go:14: error 1\n    a_test.go:14: error 2\n" +
+				"    a_test.go:14: error 3\n    a_test.go:18: the cause\n"}},
 		{"-run=Panics", false, maxStall, false, []string{"panic: broken", "above:\n  sample"}},
 		{"./broken", false, maxStall, false, []string{"undefined: missing", "above:\n  sample/broken\n"}},
 		{"-run=Hangs", false, time.Second, false, []string{"UNFINISHED: TestHangs", "no test has started or ended"}},

@@ -20,7 +20,7 @@ var intendedSkips = []string{
 	"the page plays these links with the engine of version 4, as a test in scripts/e2e shows",
 }
 
-// maxErrors is how many errors of one test the summary repeats.
+// maxErrors is the maximum number of errors per test that the summary prints.
 const maxErrors = 3
 
 // logLine matches the "file:line: " prefix of a test's log message, such as "    a_test.go:12: ".

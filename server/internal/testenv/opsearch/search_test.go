@@ -172,7 +172,7 @@ func TestReplay(t *testing.T) {
 	var first, second strings.Builder
 	r := s.Run(io.MultiWriter(t.Output(), &first))
 	if t.Logf("%+v", r); r.Property != "" {
-		t.Fail()
+		t.Errorf("the sequence violates %s", r.Property)
 	}
 	if first.Len() == 0 {
 		t.Error("the run has no description")
