@@ -154,6 +154,11 @@ func (c *Checker) Observe(ev *trace.Event) []trace.Violation {
 		c.beginHistory()
 		return nil
 	case trace.Returned:
+		// In a live cluster, the response to a viewer can arrive before the events of the commit.
+		// The server's own Answered event follows those events, so check only that one.
+		if ev.ID.Node == trace.Supervisor {
+			return nil
+		}
 		c.acknowledged(b.Outcome, b.Index, b.Term, ev.ID.Node)
 		return c.found
 	case trace.DiskSet:

@@ -36,3 +36,13 @@ func resultNamed(t *testing.T, c *check.Checker, name string) check.Result {
 	}
 	return report[i]
 }
+
+// The response to a viewer's write can arrive before the server's events about it.
+func TestAResponseToAViewerMayPrecedeTheCommitEvents(t *testing.T) {
+	early := trace.Returned{Outcome: raft.OutcomeOK, Index: 2, Term: 1}
+	for client, want := range map[raft.NodeID]int{trace.Supervisor: 0, trace.Clients: 1} {
+		if said, _ := led().tell(1, created(2, 1)).tell(client, early).judge(); len(said) != want {
+			t.Errorf("%v: got the violations %q, want %d", client, said, want)
+		}
+	}
+}

@@ -238,7 +238,7 @@ func (a *Assessment) outcomeOf(r *Request, receipt *receipts.Receipt) Outcome {
 		return Stale
 	case r.RepeatedOn != 0:
 		return Repeated
-	case status == receipts.Confirmed && a.endangered(r):
+	case status == receipts.Confirmed && !receipt.AheadOfEvents && a.endangered(r):
 		return Endangered
 	case status == receipts.Confirmed:
 		return Confirmed

@@ -18,9 +18,12 @@ func (l *Log) findLosses(k uint64, s *trace.State) {
 	}
 	for i, h := range l.requests {
 		last := h.latest()
-		if last.Term == 0 || last.erased || (last.Status != Confirmed && last.Status != Lost) {
+		wasConfirmed := last.Status == Confirmed || last.Status == Lost
+		canLookUp := last.Term != 0 && !last.AheadOfEvents && !last.erased
+		if !wasConfirmed || !canLookUp {
 			continue
 		}
+
 		status := fate(last, s, erased)
 		if status != last.Status || erased {
 			r := *last
@@ -28,6 +31,27 @@ func (l *Log) findLosses(k uint64, s *trace.State) {
 			l.requests[i] = append(h, version{k, r})
 		}
 	}
+}
+
+// findCommits clears AheadOfEvents for each write whose commit the cluster state now shows.
+func (l *Log) findCommits(k uint64, s *trace.State) {
+	for i, h := range l.requests {
+		if last := h.latest(); last.AheadOfEvents && isCommitted(last.Entry(), s) {
+			r := *last
+			r.AheadOfEvents = false
+			l.requests[i] = append(h, version{k, r})
+		}
+	}
+}
+
+// isCommitted reports whether any server has the given entry and considers it committed.
+func isCommitted(entry facts.Entry, s *trace.State) bool {
+	for i := range s.Nodes {
+		if entry.CommittedOn(&s.Nodes[i]) {
+			return true
+		}
+	}
+	return false
 }
 
 // fate returns the status of a write that was confirmed. Clients see what the newest leader has, so

@@ -46,8 +46,10 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 			case r.Status != Confirmed:
 			case r.IsRead() && l.isStale(r):
 				r.Status, r.Missed = Stale, l.newestBefore(r).Value
-			case r.IsWrite() && r.Term == 0: // the supervisor does not report the term
+			case r.IsWrite() && r.Term == 0: // recordings up to version 0.12 lack the term
 				r.Term = committedTerm(s, r.Index)
+			case r.IsWrite() && r.Client == 0:
+				r.AheadOfEvents = !isCommitted(r.Entry(), s)
 			}
 		})
 		l.findLosses(k, s)
@@ -75,6 +77,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 		case note.Kind == raft.NoteBecameLeader:
 			l.elected(k, ev.ID.Node, note.Term)
 		}
+		l.findCommits(k, s)
 		l.findLosses(k, s)
 	case trace.Started, trace.Crashed, trace.Violation:
 		l.findLosses(k, s)

@@ -48,6 +48,9 @@ type Receipt struct {
 	// the index at which it was served, and no term.
 	Index raft.Index
 	Term  raft.Term
+	// AheadOfEvents is true if a live server has confirmed the write, but no event has shown its
+	// commit yet. The logs in the cluster state may then not contain the write.
+	AheadOfEvents bool
 
 	Client   uint32        // the number of the client that sends the request
 	At       raft.Time     // when the first attempt was sent

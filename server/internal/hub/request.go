@@ -13,10 +13,8 @@ import (
 const resultDelay = Lag / 2
 
 // TellRequest publishes that a request is being sent to a server on behalf of a viewer, so that the
-// web UI can show a receipt for it. The caller must call done once, with the result.
-//
-// The hub sets the result's Request. It also clears the result's Term, so that the property checks
-// ignore this duplicate and use only the servers' own reports, whose order is exact.
+// web UI can show a receipt for it. The caller must call done once, with the result. The hub sets
+// the result's Request.
 func (h *Hub) TellRequest(request trace.Invoked) (done func(trace.Returned)) {
 	var id trace.EventID // only the hub's goroutine uses it
 	sentAt := time.Now()
@@ -28,7 +26,7 @@ func (h *Hub) TellRequest(request trace.Invoked) (done func(trace.Returned)) {
 	return func(result trace.Returned) {
 		returnedAt := time.Now()
 		h.do(func() {
-			result.Request, result.Term = id, 0
+			result.Request = id
 			h.results = append(h.results, trace.Event{ID: trace.EventID{Node: trace.Supervisor},
 				Cause: id, At: h.timeOf(returnedAt), Body: result})
 		})

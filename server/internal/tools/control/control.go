@@ -38,6 +38,7 @@ type Sender func(ctx context.Context, id raft.NodeID, method, path string,
 type reply struct {
 	text  string     // the body
 	index raft.Index // the log position of the write or read
+	term  raft.Term  // the term of the entry at index
 }
 
 // Post sends a POST request, and discards the body of a successful response. An error response
@@ -65,7 +66,8 @@ func (send Sender) call(ctx context.Context, id raft.NodeID, method, path string
 	}
 	if res.StatusCode < http.StatusMultipleChoices {
 		index, _ := strconv.ParseUint(res.Header.Get(wire.HeaderIndex), 10, 64) // 0 for none
-		return reply{string(text), raft.Index(index)}, nil
+		term, _ := strconv.ParseUint(res.Header.Get(wire.HeaderTerm), 10, 64)
+		return reply{string(text), raft.Index(index), raft.Term(term)}, nil
 	}
 	if p := respond.ReadProblem(res, text); p != nil {
 		return reply{}, p

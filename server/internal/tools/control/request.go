@@ -83,7 +83,7 @@ func (send Sender) Execute(ctx context.Context, to raft.NodeID, r *Request) trac
 	case err == nil && reads:
 		return trace.Returned{Outcome: raft.OutcomeOK, Index: got.index, Value: got.text}
 	case err == nil:
-		return trace.Returned{Outcome: raft.OutcomeOK, Index: got.index}
+		return trace.Returned{Outcome: raft.OutcomeOK, Index: got.index, Term: got.term}
 	case responded && reads && p.Status == http.StatusNotFound && p.Code == "":
 		return trace.Returned{Outcome: raft.OutcomeOK, Index: p.Index} // the key has no value
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server"
@@ -140,4 +141,26 @@ func TestOnlyASilentServerThatRespondsHasTheFact(t *testing.T) {
 	if !b.isAt(1) {
 		t.Errorf("the viewer has moved between equal servers: %s", b.Header().Title)
 	}
+}
+
+// The viewer's hub is cut off, so the response arrives without any event about the write.
+func TestAReceiptGetsItsIndexAndTermFromTheResponse(t *testing.T) {
+	t.Parallel()
+	n := startNetwork(t, func(cfg *server.Config) {
+		cfg.Raft = raft.DefaultConfig()
+		if cfg.ID == 1 { // keep S1 from campaigning, so that the leader is in the majority
+			cfg.Raft.ElectionMin, cfg.Raft.ElectionMax = 600*raft.Second, 1200*raft.Second
+		}
+	})
+	_, b := n.watch()
+
+	n.set(false, 1, 2, 3)
+	atS2 := write
+	atS2.Node = 2
+	b.request(atS2)
+
+	receipt := b.receipts.Find((*receipts.Receipt).IsWrite)
+	b.until("the entry of the receipt to be committed", func() bool {
+		return receipt.Entry().CommittedOn(b.state.Node(2))
+	})
 }
