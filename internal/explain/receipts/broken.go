@@ -33,27 +33,6 @@ func (l *Log) findLosses(k uint64, s *trace.State) {
 	}
 }
 
-// findCommits clears AheadOfEvents for each write whose commit the cluster state now shows.
-func (l *Log) findCommits(k uint64, s *trace.State) {
-	for i, h := range l.requests {
-		if last := h.latest(); last.AheadOfEvents && isCommitted(last.Entry(), s) {
-			r := *last
-			r.AheadOfEvents = false
-			l.requests[i] = append(h, version{k, r})
-		}
-	}
-}
-
-// isCommitted reports whether any server has the given entry and considers it committed.
-func isCommitted(entry facts.Entry, s *trace.State) bool {
-	for i := range s.Nodes {
-		if entry.CommittedOn(&s.Nodes[i]) {
-			return true
-		}
-	}
-	return false
-}
-
 // fate returns the status of a write that was confirmed. Clients see what the newest leader has, so
 // its log decides, even if a majority still has the entry. While nothing decides, for example
 // during an election, or while an older leader still serves the write and a majority has it, the

@@ -81,3 +81,22 @@ func TestAMissingTermIsTakenFromTheCommittedEntry(t *testing.T) {
 	w.serverReports(0, 0)
 	w.want(receipts.Lost)
 }
+
+func TestTheServerThatAnsweredAWriteIsFoundAfterTheResponse(t *testing.T) {
+	w := sendLiveWrite(t)
+	w.respond(liveEntry.Term)
+
+	for _, c := range []struct {
+		op           string
+		server, want raft.NodeID
+	}{{"get", 3, 0}, {"put", 2, 2}} { // the read is served at the index of the write
+		w.state.Requests = append(w.state.Requests, trace.Request{Node: c.server, Op: c.op,
+			Index: liveEntry.Index, Outcome: raft.OutcomeOK})
+		w.observe(trace.EventID{Node: c.server, N: 1}, trace.Answered{Outcome: raft.OutcomeOK,
+			Request: trace.EventID{Node: c.server}, Index: liveEntry.Index, Term: liveEntry.Term})
+
+		if got := w.log.At(nil, math.MaxUint64, 0)[0].AnsweredBy; got != c.want {
+			t.Errorf("after %v answered a %s: got AnsweredBy %v, want %v", c.server, c.op, got, c.want)
+		}
+	}
+}

@@ -35,6 +35,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 				r.Work = Work{}
 			}
 		})
+		l.findAnswerer(k, &b, s)
 	case trace.Returned:
 		l.update(k, b.Request, func(r *Receipt) {
 			b = r.Result(b)
@@ -187,38 +188,6 @@ func (l *Log) findEntries(k uint64, s *trace.State, leader raft.NodeID) {
 			}
 		}
 	}
-}
-
-// liveAnswerer returns the live server that reports having carried out a request, which may have
-// been forwarded to it. It returns 0 unless exactly one server does.
-func (r *Receipt) liveAnswerer(s *trace.State) (server raft.NodeID) {
-	for i := range s.Requests {
-		q := &s.Requests[i]
-		// A forwarded write may be reported without its key, but its index identifies it.
-		same := r.IsAttempt(q) || (r.IsWrite() && q.Op != "get" && q.Op != "read")
-		bothSucceeded := r.Status == Confirmed && q.Outcome == raft.OutcomeOK
-		hasOtherIndex := !r.IsAdmin() && q.Index != r.Index
-		if !bothSucceeded || !same || hasOtherIndex {
-			continue
-		}
-
-		if server != 0 && server != q.Node {
-			return 0
-		}
-		server = q.Node
-	}
-	return server
-}
-
-// committedTerm returns the term of the committed entry at an index, or 0 if it is not known.
-func committedTerm(s *trace.State, index raft.Index) raft.Term {
-	for i := range s.Nodes {
-		n := &s.Nodes[i]
-		if term, ok := n.Log.TermAt(index); ok && n.Known && index > 0 && n.Commit >= index {
-			return term
-		}
-	}
-	return 0
 }
 
 func (r *Receipt) answered(at raft.Time, b *trace.Answered) {

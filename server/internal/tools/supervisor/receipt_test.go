@@ -10,7 +10,16 @@ import (
 )
 
 // awaitReceipt waits until the viewer's newest receipt is as described, and returns all receipts.
-func (v *page) awaitReceipt(want string) (all []receipts.Receipt) {
+func (v *page) awaitReceipt(want string) []receipts.Receipt {
+	v.t.Helper()
+	return v.awaitReceiptFunc(want, func(r *receipts.Receipt) bool {
+		return fmt.Sprintf("%s %s=%s %v", r.Op, r.Key, r.Value, r.Status) == want
+	})
+}
+
+// awaitReceiptFunc is like awaitReceipt, but waits until matches accepts the newest receipt.
+func (v *page) awaitReceiptFunc(want string,
+	matches func(*receipts.Receipt) bool) (all []receipts.Receipt) {
 	v.t.Helper()
 	var log receipts.Log
 	var state trace.State
@@ -23,8 +32,7 @@ func (v *page) awaitReceipt(want string) (all []receipts.Receipt) {
 		if all = log.At(nil, math.MaxUint64, state.At); len(all) == 0 {
 			return false
 		}
-		r := all[len(all)-1]
-		return fmt.Sprintf("%s %s=%s %v", r.Op, r.Key, r.Value, r.Status) == want
+		return matches(&all[len(all)-1])
 	})
 	return all
 }

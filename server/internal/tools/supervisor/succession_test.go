@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/raftarium/raftarium/internal/explain/receipts"
 	"github.com/raftarium/raftarium/internal/testenv"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
@@ -211,7 +212,9 @@ func TestThePageHandsOverAndChangesWhoTakesPart(t *testing.T) {
 	v.until("the other leads", func() bool { return v.node(next).Role == raft.Leader })
 	v.awaitReceipt("transfer " + next.String() + "= confirmed")
 	v.must(trace.Command{Kind: trace.CommandPropose, Node: old, Key: "x", Value: "1"})
-	if r := v.awaitReceipt("put x=1 confirmed")[1]; r.Asked != old || r.AnsweredBy != next {
+	v.awaitReceipt("put x=1 confirmed")
+	hasAnswerer := func(r *receipts.Receipt) bool { return r.AnsweredBy != 0 }
+	if r := v.awaitReceiptFunc("attributed to a server", hasAnswerer)[1]; r.Asked != old || r.AnsweredBy != next {
 		t.Errorf("a write that %v has forwarded to %v has the receipt %+v", old, next, r)
 	}
 	v.must(trace.Command{Kind: trace.CommandRead, Node: old, Key: "x"})
