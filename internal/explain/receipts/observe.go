@@ -37,22 +37,7 @@ func (l *Log) Observe(k uint64, ev *trace.Event, s *trace.State) {
 		})
 		l.findAnswerer(k, &b, s)
 	case trace.Returned:
-		l.update(k, b.Request, func(r *Receipt) {
-			b = r.Result(b)
-			r.returned(ev.At, &b)
-			if r.Client == 0 {
-				r.AnsweredBy = r.liveAnswerer(s)
-			}
-			switch {
-			case r.Status != Confirmed:
-			case r.IsRead() && l.isStale(r):
-				r.Status, r.Missed = Stale, l.newestBefore(r).Value
-			case r.IsWrite() && r.Term == 0: // recordings up to version 0.12 lack the term
-				r.Term = committedTerm(s, r.Index)
-			case r.IsWrite() && r.Client == 0:
-				r.AheadOfEvents = !isCommitted(r.Entry(), s)
-			}
-		})
+		l.update(k, b.Request, func(r *Receipt) { l.endAttempt(r, ev.At, r.Result(b), s) })
 		l.findLosses(k, s)
 	case trace.Sent:
 		if l.rounds {
@@ -130,6 +115,24 @@ func (l *Log) invoked(k uint64, ev *trace.Event, b *trace.Invoked, s *trace.Stat
 	case i < 0 && !IsAdmin(b.Op):
 		l.load |= bit
 		l.visitor &^= bit
+	}
+}
+
+// endAttempt records the result of a receipt's last attempt.
+func (l *Log) endAttempt(r *Receipt, at raft.Time, result trace.Returned, s *trace.State) {
+	r.returned(at, &result)
+	if r.Client == 0 {
+		r.AnsweredBy = r.liveAnswerer(s)
+	}
+
+	switch {
+	case r.Status != Confirmed:
+	case r.IsRead() && l.isStale(r):
+		r.Status, r.Missed = Stale, l.newestBefore(r).Value
+	case r.IsWrite() && r.Term == 0: // recordings up to version 0.12 lack the term
+		r.Term = committedTerm(s, r.Index)
+	case r.IsWrite() && r.Client == 0:
+		r.AheadOfEvents = !isCommitted(r.Entry(), s)
 	}
 }
 
