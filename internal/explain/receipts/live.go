@@ -41,7 +41,8 @@ func (l *Log) findAnswerer(k uint64, b *trace.Answered, s *trace.State) {
 		}
 
 		r := *last
-		if r.AnsweredBy = r.liveAnswerer(s); r.AnsweredBy != 0 {
+		r.AnsweredBy = r.liveAnswerer(s)
+		if r.AnsweredBy != 0 {
 			l.requests[i] = append(h, version{k, r})
 		}
 	}
