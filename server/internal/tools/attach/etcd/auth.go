@@ -11,7 +11,7 @@ import (
 const (
 	// loginTimeout is longer than the timeout of a poll, because etcd checks passwords with bcrypt.
 	loginTimeout = 10 * time.Second
-	// loginWait is how long a call waits for a login, which then continues in the background. A
+	// loginWait is how long a poll waits for a login, which then continues in the background. A
 	// login hangs on a member that has lost quorum and has not noticed yet.
 	loginWait = 2 * time.Second
 	// wrongLoginBackoff is the minimum time before a rejected password is sent again.
@@ -24,6 +24,11 @@ const (
 // ErrLoginPending means that a call was not sent, because it needs a login that is still in
 // progress.
 var ErrLoginPending = errors.New("has not completed the login yet, which needs a majority")
+
+// loginError wraps the error of a login that a call needed. etcd has not executed that call.
+type loginError struct{ error }
+
+func (e loginError) Unwrap() error { return e.error }
 
 // auth holds the token that a client shares with its forks (see Client.Fork). Each login appends an
 // entry to etcd's Raft log, so a token is reused for as long as it is valid, and only one login
@@ -71,7 +76,7 @@ func (c *Client) Login(ctx context.Context, at string) error {
 	if _, recognised := c.routes.Load(at); !recognised || c.opt.User == "" {
 		return nil
 	}
-	_, err := c.renew(ctx, at, "")
+	_, err := c.renew(ctx, at, "", loginWait)
 	return err
 }
 
@@ -88,13 +93,14 @@ func needsLogin(err error, token string) bool {
 
 // renew logs in to replace a token that etcd rejected, and returns the new token. If the URL is not
 // trusted, it returns the current token without logging in. It returns "" if authentication is
-// disabled.
-func (c *Client) renew(ctx context.Context, at, rejected string) (string, error) {
+// disabled, and ErrLoginPending if the login takes longer than wait.
+func (c *Client) renew(ctx context.Context, at, rejected string,
+	wait time.Duration) (string, error) {
 	attempt := c.startLogin(at, rejected)
 	if attempt == nil {
 		return c.auth.current(), nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, loginWait)
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	select {
 	case <-attempt.done:

@@ -90,6 +90,12 @@ type response interface {
 // in and retries. The password is therefore only sent to a server that has identified itself as
 // etcd.
 func (c *Client) call(ctx context.Context, at string, r *request) error {
+	// A poll is repeated soon. A user's command is not, so it waits for the whole login.
+	wait := loginTimeout
+	if r.readOnly {
+		wait = loginWait
+	}
+
 	token := c.auth.current()
 	err := c.send(ctx, at, token, r)
 	// A concurrent call may have obtained the new token from another member, and this member may
@@ -98,9 +104,9 @@ func (c *Client) call(ctx context.Context, at string, r *request) error {
 		if c.opt.User == "" || !needsLogin(err, token) {
 			break
 		}
-		renewed, loginErr := c.renew(ctx, at, token)
+		renewed, loginErr := c.renew(ctx, at, token, wait)
 		if loginErr != nil {
-			return loginErr
+			return loginError{loginErr}
 		}
 		if renewed == token {
 			break

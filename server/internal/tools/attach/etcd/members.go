@@ -45,9 +45,12 @@ func OutcomeUnknown(err error) bool {
 	if op, ok := errors.AsType[*net.OpError](err); ok && op.Op == "dial" {
 		return false // the request was not sent
 	}
+	if errors.As(err, new(loginError)) {
+		return false
+	}
 	var apiErr *apiError
 	if !errors.As(err, &apiErr) {
-		return err != nil && !errors.Is(err, ErrLoginPending)
+		return err != nil
 	}
 	// etcd uses these codes for a timeout, and a proxy uses them for a lost connection.
 	return (apiErr.Code == codeUnavailable || apiErr.Code == codeDeadlineExceeded) &&
