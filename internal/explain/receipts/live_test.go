@@ -82,14 +82,14 @@ func TestAMissingTermIsTakenFromTheCommittedEntry(t *testing.T) {
 	w.want(receipts.Lost)
 }
 
-func TestTheServerThatAnsweredAWriteIsFoundAfterTheResponse(t *testing.T) {
+func TestAnsweredByIsSetIfTheEventArrivesAfterTheResponse(t *testing.T) {
 	w := sendLiveWrite(t)
 	w.respond(liveEntry.Term)
 
 	for _, c := range []struct {
 		op           string
 		server, want raft.NodeID
-	}{{"get", 3, 0}, {"put", 2, 2}} { // the read is served at the index of the write
+	}{{"get", 3, 0}, {"put", 2, 2}} { // the get has the same index, but is not the write
 		w.state.Requests = append(w.state.Requests, trace.Request{Node: c.server, Op: c.op,
 			Index: liveEntry.Index, Outcome: raft.OutcomeOK})
 		w.observe(trace.EventID{Node: c.server, N: 1}, trace.Answered{Outcome: raft.OutcomeOK,

@@ -25,7 +25,8 @@ const (
 // progress.
 var ErrLoginPending = errors.New("has not completed the login yet, which needs a majority")
 
-// loginError wraps the error of a login that a call needed. etcd has not executed that call.
+// loginError indicates that a call failed because the client could not log in. etcd has not
+// executed the call.
 type loginError struct{ error }
 
 func (e loginError) Unwrap() error { return e.error }

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// serveWithLogin starts a member that needs a login, and returns a client for it and its URL.
+// serveWithLogin starts a fake member that requires a login. It returns a client and the URL.
 func serveWithLogin(t *testing.T, authenticate http.HandlerFunc) (*Client, string) {
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
@@ -56,6 +56,6 @@ func TestAWriteHasNoEffectIfItsLoginTimesOut(t *testing.T) {
 
 	err := c.Put(t.Context(), at, "key", "value")
 	if err == nil || OutcomeUnknown(err) {
-		t.Errorf("got %v, want an error with a known outcome", err)
+		t.Errorf("Put: got %v, want an error for which OutcomeUnknown is false", err)
 	}
 }

@@ -90,7 +90,8 @@ type response interface {
 // in and retries. The password is therefore only sent to a server that has identified itself as
 // etcd.
 func (c *Client) call(ctx context.Context, at string, r *request) error {
-	// A poll is repeated soon. A user's command is not, so it waits for the whole login.
+	// Read-only requests are polls, which are repeated soon, so they wait only briefly for a login.
+	// A user's command is not repeated, so it waits until the login completes or times out.
 	wait := loginTimeout
 	if r.readOnly {
 		wait = loginWait
