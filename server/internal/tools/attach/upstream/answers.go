@@ -4,9 +4,11 @@ package upstream
 // This file reports the second case with trace.FactAnswers, if the server responds to the relay.
 
 import (
+	"maps"
 	"slices"
 	"time"
 
+	"github.com/raftarium/raftarium/internal/explain/facts"
 	"github.com/raftarium/raftarium/raft"
 	"github.com/raftarium/raftarium/raft/trace"
 	"github.com/raftarium/raftarium/server/internal/tools/remote"
@@ -34,7 +36,7 @@ func (as absences) update(p *picture, r remote.Ranking) (changes []trace.Measure
 	for i := range p.state.Nodes {
 		n := &p.state.Nodes[i]
 		value := ""
-		if !p.complete || !isAbsent(n) {
+		if !p.complete || !isAbsent(n) || p.isExpected(n) {
 			delete(as, n.ID)
 		} else if as.answers(n.ID, r) || p.justLeft(n.ID) {
 			value = answersValue
@@ -67,7 +69,7 @@ func (as absences) answers(id raft.NodeID, r remote.Ranking) bool {
 func (p *picture) keepAnswers(s *trace.State) {
 	for i := 0; s != nil && i < len(s.Nodes); i++ {
 		n, was := &s.Nodes[i], p.state.Node(s.Nodes[i].ID)
-		if was == nil || !isAbsent(n) || n.Fact(trace.FactAnswers) != "" {
+		if was == nil || !isAbsent(n) || p.isExpected(n) || n.Fact(trace.FactAnswers) != "" {
 			continue
 		}
 		if was.Fact(trace.FactAnswers) != "" || p.justLeft(n.ID) {
@@ -77,11 +79,27 @@ func (p *picture) keepAnswers(s *trace.State) {
 	}
 }
 
+// leave records that the viewer moves from a server to the one with the highest rank.
+func (p *picture) leave(id raft.NodeID, ranks remote.Ranks) {
+	p.left, p.leftAt, p.nextReachesAll = id, time.Now(), false
+
+	if newest := facts.NewestConfigured(&p.state); newest != nil {
+		config := facts.ConfigFor(&p.state, newest)
+		p.nextReachesAll = slices.Max(slices.Collect(maps.Values(ranks))) >= len(config.Members())
+	}
+}
+
 // justLeft reports whether the viewer has just moved away from a server. That server was delivering
-// events until then, so it gets the fact at once instead of after two rounds.
+// events until then, so the relay does not need two rounds to know that it responds.
 func (p *picture) justLeft(id raft.NodeID) bool {
 	const grace = 3 * time.Second // for the next hub to start, and for two rounds
 	return id == p.left && time.Since(p.leftAt) < grace
+}
+
+// isExpected reports whether the viewer has just moved away from a server that the next one can
+// reach, and the new hub is still connecting to it. That ends if the hub reports it as silent.
+func (p *picture) isExpected(n *trace.NodeState) bool {
+	return p.justLeft(n.ID) && p.nextReachesAll && !n.Silent
 }
 
 func isAbsent(n *trace.NodeState) bool { return n.Silent || !n.Known }

@@ -30,6 +30,41 @@ func TestTheServerThatWasJustLeftHasTheFactInTheNextKeyFrame(t *testing.T) {
 	}
 }
 
+func TestTheServerThatWasLeftIsNotMarkedIfTheNextOneReachesAllMembers(t *testing.T) {
+	members := []raft.NodeID{1, 2, 3}
+	for _, c := range []struct {
+		name   string
+		ranks  remote.Ranks
+		silent bool
+		want   string
+	}{
+		{"S1 is isolated", remote.Ranks{1: 1, 2: 2, 3: 2}, false, answersValue},
+		{"the link between S1 and S2 is dead", remote.Ranks{1: 2, 2: 2, 3: 3}, false, ""},
+		{"the next hub reports S1 as silent", remote.Ranks{1: 2, 2: 2, 3: 3}, true, answersValue},
+	} {
+		p := &picture{}
+		for _, id := range []raft.NodeID{1, 2, 3, 4} { // S4 was removed
+			p.state.Nodes = append(p.state.Nodes, trace.NodeState{ID: id, Known: true, Members: members})
+		}
+
+		p.leave(1, c.ranks)
+		next := &trace.State{Nodes: []trace.NodeState{{ID: 1, Silent: c.silent}}}
+		p.keepAnswers(next)
+		if got := next.Node(1).Fact(trace.FactAnswers); got != c.want {
+			t.Errorf("%s: got the fact %q, want %q", c.name, got, c.want)
+		}
+
+		p.state, p.complete = *next, true
+		absent := absences{}
+		for minutes := range time.Duration(3) {
+			round := remote.Ranking{Begun: time.Now().Add(minutes * time.Minute), Ranks: c.ranks}
+			if changes := absent.update(p, round); len(changes) > 0 {
+				t.Errorf("%s: a later round changed the fact: %v", c.name, changes)
+			}
+		}
+	}
+}
+
 func TestARemovedServerThatIsDownIsNotPolledFor(t *testing.T) {
 	members := []raft.NodeID{1, 2}
 	p := picture{state: trace.State{Nodes: []trace.NodeState{

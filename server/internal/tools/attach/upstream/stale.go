@@ -21,6 +21,8 @@ type picture struct {
 	// left is the server that the viewer has last moved away from, and leftAt is when.
 	left   raft.NodeID
 	leftAt time.Time
+	// nextReachesAll is true if the server that the viewer has moved to reaches all members.
+	nextReachesAll bool
 }
 
 // markStale shows the server that hangs as not responding, and the others as unknown.

@@ -173,7 +173,7 @@ func (c *Cluster) checkMissing(ctx context.Context, v *viewer, pool *endpoint.Po
 	err := v.mover.Decide(current, r)
 	if errors.Is(err, remote.ErrMove) {
 		v.mu.Lock()
-		v.picture.left, v.picture.leftAt = current, time.Now()
+		v.picture.leave(current, r.Ranks)
 		v.mu.Unlock()
 	}
 	return err
