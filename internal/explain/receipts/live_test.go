@@ -71,7 +71,7 @@ func TestAWriteIsNotLostIfItsResponsePrecedesItsEvents(t *testing.T) {
 	w.want(receipts.Lost)
 }
 
-// The responses in recordings up to version 0.12 have no term.
+// In recordings made by version 0.12 or earlier, the Returned event of a live write has no term.
 func TestAMissingTermIsTakenFromTheCommittedEntry(t *testing.T) {
 	w := sendLiveWrite(t)
 	w.serverReports(2, 2)

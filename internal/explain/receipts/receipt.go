@@ -49,7 +49,7 @@ type Receipt struct {
 	Index raft.Index
 	Term  raft.Term
 	// AheadOfEvents is true if a live server has confirmed the write, but no event has shown its
-	// commit yet. The logs in the cluster state may then not contain the write.
+	// commit yet. Until then, a log that lacks the write is no evidence that it was lost.
 	AheadOfEvents bool
 
 	Client   uint32        // the number of the client that sends the request

@@ -3,7 +3,8 @@
 // A child process has a copy of every descriptor from its fork until its exec. If one goroutine
 // closes a listener from net.Listen while another starts a process, that copy keeps listening, and
 // the next listener on the port fails with "address already in use". Use this package for a
-// listener whose port will be reused. The next listener must set SO_REUSEADDR, as Go's do.
+// listener whose port will be reused. The next listener on that port must set SO_REUSEADDR, which
+// net.Listen does.
 package tcplisten
 
 import (

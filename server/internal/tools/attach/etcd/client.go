@@ -71,7 +71,7 @@ type request struct {
 	// response receives the result. It is nil if the result is not needed.
 	response response
 	// readOnly means that the request is safe to retry, for example through the JSON gateway after
-	// gRPC has failed.
+	// gRPC has failed. It also limits the wait for a login to loginWait.
 	readOnly bool
 	// needsLeader makes a member that has no leader reject the request immediately instead of
 	// waiting for an election.

@@ -143,7 +143,8 @@ func TestOnlyASilentServerThatRespondsHasTheFact(t *testing.T) {
 	}
 }
 
-// The viewer's hub is cut off, so the response arrives without any event about the write.
+// The viewer receives its events through S1, which is partitioned from the other servers. The
+// response to a write at S2 therefore arrives before any event about that write.
 func TestAReceiptGetsItsIndexAndTermFromTheResponse(t *testing.T) {
 	t.Parallel()
 	n := startNetwork(t, func(cfg *server.Config) {

@@ -96,8 +96,9 @@ func (p *picture) justLeft(id raft.NodeID) bool {
 	return id == p.left && time.Since(p.leftAt) < grace
 }
 
-// isExpected reports whether the viewer has just moved away from a server that the next one can
-// reach, and the new hub is still connecting to it. That ends if the hub reports it as silent.
+// isExpected reports whether the events of the absent server n should arrive shortly. That is the
+// case if n delivered the events until just now, the new hub can reach it, and that hub has not
+// reported it as silent.
 func (p *picture) isExpected(n *trace.NodeState) bool {
 	return p.justLeft(n.ID) && p.nextReachesAll && !n.Silent
 }

@@ -21,7 +21,8 @@ type picture struct {
 	// left is the server that the viewer has last moved away from, and leftAt is when.
 	left   raft.NodeID
 	leftAt time.Time
-	// nextReachesAll is true if the server that the viewer has moved to reaches all members.
+	// nextReachesAll is true if the server that now delivers the events could reach all members
+	// when the viewer moved to it.
 	nextReachesAll bool
 }
 
